@@ -9,12 +9,15 @@ use std::cell::Cell;
 use std::io;
 use std::os::fd::OwnedFd;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::time::Duration;
 use tokio::io::unix::AsyncFd;
 
 /// The end of a lease counts in its lowest bits how often the lease was cut short. What was said before the last time is old news,
 /// however late it comes from another thread. It makes the end earlier by less than a microsecond.
 const CUTS: u64 = 0xff;
+/// Between two looks whether the other thread has taken a renewal.
+const SETTLING: Duration = Duration::from_micros(50);
 
 /// Whether an end of the lease takes the place of the one that is known.
 pub(crate) fn supersedes(until: BootTime, known: BootTime) -> bool {
@@ -29,6 +32,8 @@ pub(crate) struct Renewals {
     pipe: OwnedFd,
     /// The latest end of the lease that was told; 0 before the first renewal.
     until: AtomicU64,
+    /// Threads that may have read a renewal which is not in `until` yet.
+    taking: AtomicUsize,
     /// Becomes readable with each renewal: for the main thread, and for the keeper.
     news: [OwnedFd; 2],
 }
@@ -45,7 +50,7 @@ impl Renewals {
     pub(crate) fn new(pipe: OwnedFd) -> io::Result<Renewals> {
         rustix::io::ioctl_fionbio(&pipe, true)?;
         let event = || eventfd(0, EventfdFlags::CLOEXEC | EventfdFlags::NONBLOCK);
-        Ok(Renewals { pipe, until: AtomicU64::new(0), news: [event()?, event()?] })
+        Ok(Renewals { pipe, until: AtomicU64::new(0), taking: AtomicUsize::new(0), news: [event()?, event()?] })
     }
 
     pub(crate) fn until(&self) -> Option<BootTime> {
@@ -62,6 +67,20 @@ impl Renewals {
 
     /// Takes what waits in the pipe; false when no process can write to it any more.
     pub(crate) fn take(&self) -> io::Result<bool> {
+        self.taking.fetch_add(1, Ordering::SeqCst);
+        let is_open = self.read_pipe();
+        self.taking.fetch_sub(1, Ordering::SeqCst);
+        is_open
+    }
+
+    /// Until what the other thread has read counts. This is no lock, because the keeper must never wait for the main thread.
+    fn settle(&self) {
+        while self.taking.load(Ordering::SeqCst) > 0 {
+            std::thread::sleep(SETTLING);
+        }
+    }
+
+    fn read_pipe(&self) -> io::Result<bool> {
         let mut buffer = [0; 512];
         loop {
             // Before it reads: the other thread may cut the lease meanwhile.
@@ -136,6 +155,9 @@ impl Lease {
     pub(crate) fn held(&self) -> bool {
         // What cannot be read does not prolong the lease.
         let _ = self.renewals.take();
+        if self.until().is_none() {
+            self.renewals.settle();
+        }
         !self.given_up.get() && self.until().is_some_and(|until| boot_now() < until)
     }
 
