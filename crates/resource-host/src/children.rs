@@ -33,7 +33,7 @@ use tokio::task::spawn_local;
 
 /// More would only take room: a thousand resources have some ten checks under way at a time.
 const IDLE_MAX: usize = 16;
-/// A subreaper that has not ended its family by then is killed itself.
+/// A subreaper that has not ended its family by then may be killed itself.
 pub(crate) const SUBREAPER_PATIENCE: Duration = Duration::from_secs(1);
 
 /// Names an attempt among all that the host ever ran.
@@ -241,7 +241,9 @@ impl Children {
     pub(crate) async fn end(&self, owner: Owner, cgroup: Option<&Cgroup>) {
         let (mut pause, begun) = (LOOK_MIN, Instant::now());
         let is_its = |subreaper: &Subreaper| subreaper.owner() == Some(owner);
-        while self.kill_those(is_its, cgroup, begun.elapsed() > SUBREAPER_PATIENCE) {
+        // Only a stopped subreaper is killed. Any other waits for a process that hangs on a disk, which would become a stray: all attempts wait for those.
+        let is_stopped = |pid: Pid| procfs::stat(pid.as_raw_pid()).is_some_and(|process| process.stopped);
+        while self.kill_those(is_its, cgroup, |pid| begun.elapsed() > SUBREAPER_PATIENCE && is_stopped(pid)) {
             self.look_again(owner, &mut pause).await;
         }
         self.waiting.borrow_mut().remove(&owner);
@@ -256,20 +258,25 @@ impl Children {
         self.idle.take();
         self.template.take();
         let (mut pause, begun) = (LOOK_MIN, Instant::now());
-        while self.kill_those(|_| true, self.cgroup.as_ref(), begun.elapsed() > SUBREAPER_PATIENCE) {
+        while self.kill_those(|_| true, self.cgroup.as_ref(), |_| begun.elapsed() > SUBREAPER_PATIENCE) {
             let _ = tokio::time::timeout(pause, self.reaped.notified()).await;
             pause = (pause * 2).min(LOOK_MAX);
         }
     }
 
     /// Whether anything is left.
-    fn kill_those(&self, wanted: impl Fn(&Subreaper) -> bool, cgroup: Option<&Cgroup>, they_hang: bool) -> bool {
+    fn kill_those(
+        &self,
+        wanted: impl Fn(&Subreaper) -> bool,
+        cgroup: Option<&Cgroup>,
+        hangs: impl Fn(Pid) -> bool,
+    ) -> bool {
         if let Some(cgroup) = cgroup {
             let _ = cgroup.kill();
         }
         for subreaper in self.subreapers.borrow().values().filter(|subreaper| wanted(subreaper)) {
             subreaper.dismiss();
-            if they_hang {
+            if hangs(subreaper.pid) {
                 let _ = kill_process(subreaper.pid, Signal::KILL);
             }
         }

@@ -274,6 +274,10 @@ async fn ask(context: &Context, order: &Order) -> Result<Answer, Failure> {
         }
     });
     let mut process = context.start_process(command(program, arguments, receive_line)).await?;
+    // Only writing all that is cached takes long on a disk that answers.
+    if !matches!(order, Order::LetGo { .. }) {
+        context.waiting("the disk does not answer".to_owned(), process.exited()).await;
+    }
     let exit = end_of(context, process.as_mut()).await;
     let ended = match exit {
         Exit::Status(status) => Ended::of_status(status),
@@ -290,7 +294,8 @@ pub(crate) fn command(program: String, arguments: Vec<String>, receive_line: Lin
 
 pub(crate) async fn end_of(context: &Context, process: &mut dyn Process) -> Exit {
     loop {
-        if let Some(exit) = process.exited_within(PROGRESS).await {
+        let ending = process.exited_within(PROGRESS);
+        if let Some(exit) = context.waiting("the disk is slow, or does not answer".to_owned(), ending).await {
             process.output_received().await;
             return exit;
         }

@@ -54,10 +54,12 @@ const LAST_WORDS_PATIENCE: Duration = Duration::from_secs(1);
 
 /// Runs a host on the connection that [`crate::launch::launch`] made. Returns when everything is let go.
 pub fn run() -> ExitCode {
-    let outcome = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .and_then(|runtime| LocalSet::new().block_on(&runtime, serve()));
+    let outcome = tokio::runtime::Builder::new_current_thread().enable_all().build().and_then(|runtime| {
+        let served = LocalSet::new().block_on(&runtime, serve());
+        // A thread may still wait for a mount that hangs.
+        runtime.shutdown_background();
+        served
+    });
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {

@@ -66,6 +66,7 @@ pub mod versions;
 mod volumes;
 mod watchdog;
 pub mod wire;
+mod write_out;
 
 pub use cgroup::check as check_cgroups;
 pub use clock::boot_now;

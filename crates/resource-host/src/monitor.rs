@@ -11,7 +11,7 @@ use crate::receivers::Receiver;
 use crate::reporter::{AttemptReporter, Status, progress_interval};
 use crate::services::AttemptServices;
 use crate::terminations::{PAUSE_MAX, PAUSE_MIN, Terminations};
-use crate::volumes;
+use crate::write_out::write_out;
 use model::Win32Code;
 use resource_types::{Call, Context, Failure, Reporter, ResourceType, Stream};
 use std::cell::Cell;
@@ -23,6 +23,10 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 /// A failure whose remains are gone within this time is told in one report instead of two.
 const ONE_REPORT_GRACE: Duration = Duration::from_millis(50);
+/// Enough for a report to reach the cluster.
+const HEAD_START: Duration = Duration::from_secs(1);
+/// A process that is still there so long after SIGKILL is told of.
+const UNKILLABLE: Duration = Duration::from_secs(5);
 
 /// What the cluster wants of a running attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -404,6 +408,11 @@ impl Monitor {
         let deadlock_at = deadline(duration(start.deadlock_timeout_ms));
         let interval = progress_interval(silence);
         let mut silent_at = deadline(silence);
+        // The cluster counts PendingTimeout too, from before `open`, and knows no reason. So a call that has one gives up a little earlier.
+        let is_counted = entry.is_pending() || entry == Entry::Open;
+        let patience =
+            duration(start.pending_timeout_ms).filter(|_| is_counted).map(|all| all - HEAD_START.min(all / 5));
+        let mut explained_at = deadline(patience);
         let mut reported_at: Option<Instant> = None;
         // A progress report that waits for its time.
         let mut report_due: Option<(Instant, u32)> = None;
@@ -420,7 +429,7 @@ impl Monitor {
                 }
                 checkpoint = self.reporter.progressed(), if entry.is_pending() => {
                     let now = Instant::now();
-                    silent_at = deadline(silence);
+                    (silent_at, explained_at) = (deadline(silence), deadline(patience));
                     report_due = Some((reported_at.map_or(now, |last| last + interval), checkpoint));
                 }
                 () = at(report_due.map(|(due, _)| due)) => {
@@ -429,8 +438,14 @@ impl Monitor {
                         reported_at = Some(Instant::now());
                     }
                 }
-                () = at(silent_at) => return Err(Cut::TimedOut(silent_too_long(entry, start.pending_timeout_ms))),
-                () = at(deadlock_at) => return Err(Cut::TimedOut(hung(entry, start.deadlock_timeout_ms))),
+                () = at(explained_at) => {
+                    explained_at = None;
+                    if self.context.delay().is_some() {
+                        silent_at = Some(Instant::now());
+                    }
+                }
+                () = at(silent_at) => return Err(timed_out(silent_too_long(entry, start.pending_timeout_ms), &self.context)),
+                () = at(deadlock_at) => return Err(timed_out(hung(entry, start.deadlock_timeout_ms), &self.context)),
             }
         }
     }
@@ -443,7 +458,7 @@ impl Monitor {
             self.terminate(resource_type).await;
         }
         self.end_what_is_left().await;
-        volumes::write_out(&self.context).await;
+        write_out(&self.context).await;
         self.checkpoints.save_last(&self.reporter).await;
         self.terminations.forget(self.context.start.resource);
         if timeout(limit, resource_type.close(&self.context)).await.is_err() {
@@ -481,8 +496,21 @@ impl Monitor {
         self.library.end(self.context.start.call_limit()).await;
         self.addresses.end().await;
         self.services.end().await;
-        self.processes.end().await;
+        let mut ending = pin!(self.processes.end());
+        if timeout(UNKILLABLE, &mut ending).await.is_err() {
+            let text = "a process of it cannot be killed, as when a disk or a mount hangs; no node starts the resource until it has ended";
+            self.reporter.log(Stream::Host, text);
+            ending.await;
+        }
     }
+}
+
+/// With what the call was waiting for.
+fn timed_out(mut failure: Failure, context: &Context) -> Cut {
+    if let Some(why) = context.delay() {
+        failure.message.extend([": ", &why]);
+    }
+    Cut::TimedOut(failure)
 }
 
 fn silent_too_long(entry: Entry, pending_timeout_ms: u32) -> Failure {

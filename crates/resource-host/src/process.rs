@@ -11,7 +11,7 @@ use crate::procfs;
 use crate::shared_programs::{Part, SharedPrograms, UsedPart};
 use crate::subreaper_link::{LOOK_MIN, Run, Subreaper};
 use model::Win32Code;
-use resource_types::process::{LineReceiver, Signal};
+use resource_types::process::{LineReceiver, Ran, Signal};
 use resource_types::{Call, Exit, Failure, NodeIdentity, Process, ProcessCommand, Processes, Stream};
 use resource_types::{SharedOrder, SharedProgram};
 use rustix::pipe::{PipeFlags, pipe_with};
@@ -110,6 +110,15 @@ impl Processes for AttemptProcesses {
         Box::pin(self.start(command))
     }
 
+    fn run(&self, command: ProcessCommand, limit: Duration) -> Call<'_, Option<Ran>> {
+        let running = async {
+            let mut process = self.start(command).await?;
+            let exit = process.exited().await;
+            Ok((process, exit))
+        };
+        Box::pin(async move { tokio::time::timeout(limit, running).await.ok() })
+    }
+
     fn share(&self, order: SharedOrder) -> Call<'_, Result<Box<dyn SharedProgram>, Failure>> {
         Box::pin(async {
             let part = self.starter.shared.part_of(self.owner.resource, &order.configuration);
@@ -139,7 +148,8 @@ fn not_run(command: &ProcessCommand, step: Step, error: &io::Error) -> Failure {
         Step::Run => Failure::new(code, format!("`{program}` cannot be run: {error}")),
         Step::EnterCgroup => Failure::new(code, format!("`{program}` cannot enter its cgroup: {error}")),
         Step::EnterDirectory => {
-            Failure::new(code, format!("`{program}` cannot begin in {}: {error}", command.directory.display()))
+            let message = format!("CurrentDirectory {}: {error}", command.directory.display());
+            Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message)
         }
         _ => Failure::new(code, format!("`{program}` cannot be prepared: {error}")),
     }

@@ -9,6 +9,8 @@ pub(crate) struct ProcessStat {
     pub(crate) pid: i32,
     /// Ended, and only waiting to be reaped.
     pub(crate) ended: bool,
+    /// By a signal or a debugger.
+    pub(crate) stopped: bool,
     pub(crate) parent: i32,
     pub(crate) group: i32,
     /// In clock ticks since boot: with the pid it names a process for good.
@@ -29,7 +31,8 @@ fn parse_stat(text: &str) -> Option<ProcessStat> {
     let group = fields.next()?.parse().ok()?;
     // Field 22 of the line; the state is field 3.
     let start_time = fields.nth(16)?.parse().ok()?;
-    Some(ProcessStat { pid: pid.parse().ok()?, ended: matches!(state, "Z" | "X" | "x"), parent, group, start_time })
+    let (ended, stopped) = (matches!(state, "Z" | "X" | "x"), matches!(state, "T" | "t"));
+    Some(ProcessStat { pid: pid.parse().ok()?, ended, stopped, parent, group, start_time })
 }
 
 /// All that descends from these, parents before their children.
@@ -117,7 +120,7 @@ mod tests {
     #[test]
     fn a_name_with_parentheses_and_spaces_is_no_trouble() {
         let line = "42 (a) b (c) S 7 41 41 0 -1 4194304 1 0 0 0 0 0 0 0 20 0 1 0 123456 9 8 7\n";
-        let expected = ProcessStat { pid: 42, ended: false, parent: 7, group: 41, start_time: 123_456 };
+        let expected = ProcessStat { pid: 42, ended: false, stopped: false, parent: 7, group: 41, start_time: 123_456 };
         assert_eq!(parse_stat(line), Some(expected));
         assert_eq!(parse_stat("42 (x"), None);
         assert_eq!(parse_stat(""), None);
@@ -125,7 +128,8 @@ mod tests {
 
     #[test]
     fn descendants_come_after_their_parents() {
-        let process = |pid, parent| ProcessStat { pid, ended: false, parent, group: pid, start_time: 1 };
+        let process =
+            |pid, parent| ProcessStat { pid, ended: false, stopped: false, parent, group: pid, start_time: 1 };
         let all = [process(9, 5), process(5, 2), process(2, 1), process(3, 1), process(4, 3), process(7, 2)];
         let found = below(&[process(2, 1)], &all);
         assert_eq!(found.iter().map(|process| process.pid).collect::<Vec<_>>(), [5, 7, 9]);

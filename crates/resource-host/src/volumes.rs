@@ -1,23 +1,20 @@
-//! The server of a shared volume, a process of its attempt (`quorate resource-volume`), and what this node has written to volumes of any server.
+//! The server of a shared volume, a process of its attempt (`quorate resource-volume`).
 
 use crate::disks::{command, end_of};
 use crate::program;
 use model::Win32Code;
 use resource_types::process::LineReceiver;
-use resource_types::{Context, Failure, Process, ProcessCommand, ResourceClass, Stream, volume_place, volume_places};
+use resource_types::{Context, Failure, Process, ProcessCommand, Stream, volume_place, volume_places};
 use std::cell::RefCell;
 use std::path::Path;
 use std::rc::Rc;
 use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
-use tokio::time::timeout;
 use volume::program::{Order, READY};
 
 /// Longer than it takes to load the kernel's modules.
 const START_LIMIT: Duration = Duration::from_secs(60);
-/// What takes longer is said.
-const SLOW: Duration = Duration::from_secs(10);
 
 /// What such a process says.
 #[derive(Default)]
@@ -86,28 +83,6 @@ fn order(order: &Order) -> Result<(ProcessCommand, Rc<Said>), Failure> {
     });
     let arguments = std::iter::once(program::VOLUME.to_owned()).chain(order.to_words()).collect();
     Ok((command(program.display().to_string(), arguments, receive_line), said))
-}
-
-/// Ends when everything that this node has written to shared volumes is there: what has ended here may start elsewhere, and read it. A disk ends without
-/// that, because it may be the one that is waited for.
-pub(crate) async fn write_out(context: &Context) {
-    let is_disk =
-        resource_types::find(&context.start.type_name).is_some_and(|known| known.class == ResourceClass::Storage);
-    if is_disk || !volume_places(&context.node.state_dir).exists() {
-        return;
-    }
-    let say = |what: &str| context.log(Stream::Host, what);
-    let mut writing = spawn_blocking(volume::write_out);
-    let written = match timeout(SLOW, &mut writing).await {
-        Ok(written) => written,
-        Err(_) => {
-            say("what was written to a shared volume is not there yet: quorate volume list");
-            writing.await
-        }
-    };
-    if let Ok(Err(error)) = written {
-        say(&format!("what was written to a shared volume may be lost: {error}"));
-    }
 }
 
 /// This life of the node is over: what its processes still have to do on shared volumes fails, and does not keep them from ending.

@@ -6,15 +6,15 @@ use crate::disk::Disks;
 use crate::environment;
 use crate::names::Names;
 use crate::probe::Probes;
-use crate::process::{LineReceiver, Process, ProcessCommand, Processes, Stream};
+use crate::process::{LineReceiver, Process, ProcessCommand, Processes, Ran, Stream};
 use crate::shared_program::{SharedOrder, SharedProgram};
 use crate::start::Start;
 use crate::system_service::SystemServices;
 use crate::{Call, Failure, NetworkNames};
 use model::{Incarnation, NodeId, ResourceId};
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 use std::time::Duration;
 
 /// What is asked to end is told so often that it may still take its time.
@@ -72,11 +72,13 @@ pub struct Context {
     pub node: Rc<NodeIdentity>,
     means: Means,
     reporter: Rc<dyn Reporter>,
+    /// Belongs to the [`Context::waiting`] that is under way, and ends with it.
+    delay: RefCell<Weak<String>>,
 }
 
 impl Context {
     pub fn new(start: Start, node: Rc<NodeIdentity>, means: Means, reporter: Rc<dyn Reporter>) -> Context {
-        Context { start, node, means, reporter }
+        Context { start, node, means, reporter, delay: RefCell::default() }
     }
 
     /// Where a resource works unless it is told otherwise: a directory of its own below the node's.
@@ -100,7 +102,26 @@ impl Context {
 
     /// Starts a process of this attempt; ends when it runs the program, or could not.
     pub fn start_process(&self, command: ProcessCommand) -> Call<'_, Result<Box<dyn Process>, Failure>> {
-        self.means.processes.start(command)
+        let (program, folder) = (&command.program, command.directory.display());
+        let why = format!("`{program}` has not begun, as when its file system or that of {folder} does not answer");
+        Box::pin(self.waiting(why, self.means.processes.start(command)))
+    }
+
+    /// Runs a process of this attempt to its end; `None` when that takes longer than `limit`.
+    pub(crate) fn run_process(&self, command: ProcessCommand, limit: Duration) -> Call<'_, Option<Ran>> {
+        self.means.processes.run(command, limit)
+    }
+
+    /// Waits for something that may hang. If the entry point times out meanwhile, its failure says `why`.
+    pub async fn waiting<T>(&self, why: String, work: impl Future<Output = T>) -> T {
+        let why = Rc::new(why);
+        self.delay.replace(Rc::downgrade(&why));
+        work.await
+    }
+
+    /// What holds up the entry point that is under way, if it has said so.
+    pub fn delay(&self) -> Option<Rc<String>> {
+        self.delay.borrow().upgrade()
     }
 
     /// Takes part in a program that others of the group use too.

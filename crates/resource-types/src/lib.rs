@@ -21,6 +21,7 @@ mod installed;
 mod last_words;
 mod leftover;
 mod load_balancer;
+mod machine_image;
 pub mod names;
 mod network_names;
 mod nfs;
@@ -38,6 +39,7 @@ mod start;
 mod surroundings;
 pub mod system_service;
 mod types;
+mod user_path;
 
 pub use address::{AddressLease, AddressOrder, Addresses, LeaseFacts, LeaseOrder, NetworkChoice, ServedAddress};
 pub use built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass, find, implementation, private_properties};

@@ -8,6 +8,7 @@ use crate::installed::find_program;
 use crate::process::{Identity, ProcessCommand, Stream};
 use crate::start::Start;
 use crate::types::{CLIENTS, OPTIONS, READ_ONLY, folder};
+use crate::user_path::UserPath;
 use crate::{Context, Failure, short_command};
 use model::Win32Code;
 use std::fs;
@@ -78,7 +79,7 @@ impl Export {
             let message = format!("{} is still exported: exportfs -v", self.path);
             return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
         }
-        for client in close_files(Path::new(&self.path)) {
+        for client in close_files(context, &self.path).await {
             context.log(Stream::Host, &format!("the files were closed that client {client} had open on the disk"));
         }
         Ok(())
@@ -135,17 +136,26 @@ fn threads() -> u32 {
 
 /// Has the server forget what clients have open on the disk of this folder, and answers who they were. A disk on which the machine itself lives is
 /// left as it is: it is never unmounted.
-fn close_files(folder: &Path) -> Vec<String> {
-    let device = |path: &Path| fs::metadata(path).ok().map(|metadata| metadata.dev());
-    let Some(disk) = device(folder).filter(|disk| Some(*disk) != device(Path::new("/"))) else { return Vec::new() };
+async fn close_files(context: &Context, folder: &str) -> Vec<String> {
+    let shared = UserPath::new(context, folder, COMMAND_LIMIT);
+    let device = shared.run("stat", &["-L", "-c", "%d"]).await.ok().and_then(|number| number.parse().ok());
+    let of_machine = fs::metadata("/").ok().map(|root| root.dev());
+    let Some(disk) = device.filter(|disk| Some(*disk) != of_machine) else { return Vec::new() };
+    // The server answers when the disk has.
+    let tell = async |file: &Path, line: &str| {
+        let arguments = ["-c", r#"printf '%s\n' "$1" >"$2""#, "sh", line];
+        UserPath::new(context, file, COMMAND_LIMIT).run("sh", &arguments).await.is_ok()
+    };
     // Locks of NFS 3, and since Linux 6.9 everything of NFS 4.
-    let _ = fs::write(Path::new(SERVER).join("unlock_filesystem"), format!("{}\n", folder.display()));
-    let clients = fs::read_dir(Path::new(SERVER).join("clients")).into_iter().flatten().flatten();
-    let closed = clients.filter(|client| {
+    tell(&Path::new(SERVER).join("unlock_filesystem"), folder).await;
+    let mut closed = Vec::new();
+    for client in fs::read_dir(Path::new(SERVER).join("clients")).into_iter().flatten().flatten() {
         let states = fs::read_to_string(client.path().join("states")).unwrap_or_default();
-        states.contains(&superblock(disk)) && fs::write(client.path().join("ctl"), "expire\n").is_ok()
-    });
-    closed.map(|client| client.file_name().to_string_lossy().into_owned()).collect()
+        if states.contains(&superblock(disk)) && tell(&client.path().join("ctl"), "expire").await {
+            closed.push(client.file_name().to_string_lossy().into_owned());
+        }
+    }
+    closed
 }
 
 /// As the kernel names a disk beside each open file: `superblock: "08:10:1234"`.

@@ -48,10 +48,16 @@ pub struct Identity {
     pub host_name: String,
 }
 
+/// A program that has ended, and how.
+pub type Ran = Result<(Box<dyn Process>, Exit), Failure>;
+
 /// Starts the processes of one attempt.
 pub trait Processes {
     /// Ends when the program runs, or with the system's reason why it does not.
     fn start(&self, command: ProcessCommand) -> Call<'_, Result<Box<dyn Process>, Failure>>;
+
+    /// Ends when the program has ended or cannot run, or with `None` after `limit`; it is killed then.
+    fn run(&self, command: ProcessCommand, limit: Duration) -> Call<'_, Option<Ran>>;
 
     /// Takes part in a program that others of the group use too, and starts it when it does not run.
     fn share(&self, order: SharedOrder) -> Call<'_, Result<Box<dyn SharedProgram>, Failure>>;

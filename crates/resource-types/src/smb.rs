@@ -10,14 +10,13 @@ use crate::types::{
     CLIENTS, FILE_SHARE_ADDRESSES, FILE_SHARE_SERVER, MAX_USERS, OPTIONS, READ_ONLY, REMARK, SHARE_FLAGS, SHARE_NAME,
     STATE_DIRECTORY, folder,
 };
+use crate::user_path::UserPath;
 use crate::{Context, Failure, short_command};
 use model::{Win32Code, limit};
 use std::fmt::Write;
-use std::fs::DirBuilder;
 use std::io::ErrorKind;
 use std::net::{IpAddr, TcpListener};
-use std::os::unix::fs::DirBuilderExt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -96,7 +95,7 @@ impl SmbShare {
     pub(crate) async fn serve(&self, context: &Context) -> Result<Box<dyn SharedProgram>, Failure> {
         let missing = "this node has no smbd: install the package samba";
         let program = find_program("smbd").ok_or_else(|| Failure::new(Win32Code::ERROR_FILE_NOT_FOUND, missing))?;
-        self.make_directories().map_err(failed)?;
+        self.make_directories(context).await.map_err(failed)?;
         let configuration = self.configuration();
         let command = ProcessCommand {
             program: program.display().to_string(),
@@ -182,9 +181,13 @@ impl SmbShare {
         }
     }
 
-    fn make_directories(&self) -> Result<(), String> {
-        make_directory(&self.directory, 0o755)?;
-        DIRECTORIES.iter().try_for_each(|(_, name, mode)| make_directory(&self.state.join(name), *mode))
+    async fn make_directories(&self, context: &Context) -> Result<(), String> {
+        let databases = DIRECTORIES.map(|(_, name, mode)| (self.state.join(name), mode));
+        for (folder, mode) in [(self.directory.clone(), 0o755)].into_iter().chain(databases) {
+            let folder = UserPath::new(context, folder, context.start.call_limit());
+            folder.run("mkdir", &["-p", "-m", &format!("{mode:o}")]).await.map_err(|trouble| trouble.to_string())?;
+        }
+        Ok(())
     }
 
     /// What concerns all shares of the group.
@@ -233,11 +236,6 @@ pub(crate) fn ended(exit: Exit) -> Failure {
 
 fn failed(message: String) -> Failure {
     Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
-}
-
-fn make_directory(path: &Path, mode: u32) -> Result<(), String> {
-    let made = DirBuilder::new().recursive(true).mode(mode).create(path);
-    made.map_err(|error| format!("the folder {} cannot be made: {error}", path.display()))
 }
 
 /// What Windows allows, but for names that mean something to Samba.

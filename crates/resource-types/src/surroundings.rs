@@ -5,7 +5,7 @@ use crate::context::Context;
 use crate::process::{Identity, LineReceiver, ProcessCommand};
 use model::property::Property;
 use model::property::row::{list, text};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 pub(crate) const GROUP: Property =
     text("Group", "the group with whose rights the program runs; when empty, that of User").since(2);
@@ -51,7 +51,6 @@ impl Surroundings {
             "" => context.make_resource_directory()?,
             given => PathBuf::from(given),
         };
-        require_directory(&directory)?;
         let mut environment = context.environment();
         environment.extend(network_variables);
         for item in start.list("Environment") {
@@ -84,14 +83,6 @@ impl Surroundings {
             receive_line,
             identity: self.identity.clone(),
         }
-    }
-}
-
-fn require_directory(directory: &Path) -> Result<(), String> {
-    match std::fs::metadata(directory) {
-        Ok(metadata) if metadata.is_dir() => Ok(()),
-        Ok(_) => Err(format!("CurrentDirectory {} is not a directory", directory.display())),
-        Err(error) => Err(format!("CurrentDirectory {}: {error}", directory.display())),
     }
 }
 

@@ -117,6 +117,7 @@ fn cut_off(place: &Place, folder: &Path) -> Result<()> {
 
 /// Ends when all that was written here is with the servers. Waits for one that is just moving.
 pub fn write_out() -> Result<()> {
-    let folders: Vec<PathBuf> = mounts().into_iter().map(|mount| mount.point).collect();
-    folders.iter().try_for_each(|folder| Ok(syncfs(File::open(folder)?)?))
+    // The error of one does not keep the others from being written.
+    let written: Vec<Result<()>> = mounts().iter().map(|mount| Ok(syncfs(File::open(&mount.point)?)?)).collect();
+    written.into_iter().collect()
 }

@@ -6,7 +6,7 @@ use agents::{Definition, Unreadable, check_allowed, read};
 use model::Win32Code;
 use resource_types::ocf::{
     ActionVariables, AgentName, NOT_RUNNING, SUCCESS, action_variables, agent_variables, in_words, parameter_variables,
-    runs,
+    runs, version_file,
 };
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -105,7 +105,8 @@ impl Contract for Agent {
 
     fn variables(&self, call: &str) -> Vec<(String, String)> {
         let told = ActionVariables { limit: self.limit(call), interval: Duration::ZERO, depth: 0 };
-        let parameters = parameter_variables(&self.name, self.parameters.clone());
+        let version = version_file(&self.name, &self.parameters).and_then(|file| std::fs::read_to_string(file).ok());
+        let parameters = parameter_variables(self.parameters.clone(), version.as_deref());
         let own = [agent_variables(&self.name, "quorate-test"), action_variables(call, &told)].concat();
         own.into_iter().chain(parameters).collect()
     }

@@ -4,6 +4,7 @@ mod application_options;
 mod applications;
 mod checkpoints;
 mod containers;
+mod hanging;
 mod letting_go;
 mod libraries;
 mod maintenance;

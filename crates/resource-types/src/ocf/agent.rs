@@ -117,6 +117,10 @@ fn wrong(message: String) -> Failure {
     Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message)
 }
 
+fn timed_out(message: String) -> Failure {
+    Failure::new(Win32Code::ERROR_RESOURCE_CALL_TIMED_OUT, message)
+}
+
 impl OcfAgent {
     async fn call(&self, context: &Context, action: Action) -> Result<Outcome, Failure> {
         let agent = AgentName::parse(&context.start.type_name).map_err(wrong)?;
@@ -126,7 +130,7 @@ impl OcfAgent {
         let environment = [
             context.environment(),
             agent_variables(&agent, &instance),
-            parameters(&agent, &context.start),
+            parameters(context, &agent, told.limit).await.map_err(timed_out)?,
             action_variables(action.word(), &told),
         ];
         let (said, given) = (LastWords::default(), Rc::<RefCell<Option<String>>>::default());
@@ -144,7 +148,7 @@ impl OcfAgent {
         let exit = if is_limited { process.exited_within(told.limit).await } else { Some(process.exited().await) };
         let Some(exit) = exit else {
             let message = format!("`{}` did not return within {} ms", action.word(), told.limit.as_millis());
-            return Err(Failure::new(Win32Code::ERROR_RESOURCE_CALL_TIMED_OUT, message));
+            return Err(timed_out(message));
         };
         process.output_received().await;
         if exit.success() && action == Action::Start {

@@ -11,6 +11,7 @@ mod reload;
 mod status;
 mod variables;
 
+pub use debian::version_file;
 pub use name::AgentName;
 pub use reload::takes_at_once;
 pub use status::{NOT_RUNNING, SUCCESS, in_words, runs};

@@ -1,9 +1,10 @@
 //! What an agent finds in its environment.
 
-use super::debian::missing_parameters;
+use super::debian::{parameter_for, version_file};
 use super::name::AgentName;
+use crate::context::Context;
 use crate::environment::text;
-use crate::start::Start;
+use crate::user_path::{Trouble, UserPath};
 use model::fold;
 use std::time::Duration;
 
@@ -42,16 +43,25 @@ pub fn action_variables(action: &str, told: &ActionVariables) -> Vec<(String, St
     own.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
 }
 
-/// The agent's parameters among the private properties of a resource.
-pub(super) fn parameters(agent: &AgentName, start: &Start) -> Vec<(String, String)> {
-    let of_agent = start.properties.iter().filter(|(name, _)| is_parameter(name));
+/// The agent's parameters among the private properties of a resource. `limit`: for a look at its files.
+pub(super) async fn parameters(
+    context: &Context,
+    agent: &AgentName,
+    limit: Duration,
+) -> Result<Vec<(String, String)>, String> {
+    let of_agent = context.start.properties.iter().filter(|(name, _)| is_parameter(name));
     let set = of_agent.map(|(name, value)| (name.clone(), text(value))).filter(|(_, value)| !value.contains('\0'));
-    parameter_variables(agent, set.collect())
+    let set: Vec<(String, String)> = set.collect();
+    let Some(file) = version_file(agent, &set) else { return Ok(parameter_variables(set, None)) };
+    match UserPath::new(context, file, limit).run("cat", &[]).await {
+        Err(Trouble::Hangs(why)) => Err(why),
+        version => Ok(parameter_variables(set, version.ok().as_deref())),
+    }
 }
 
-/// With what the agent needs on this system and was not given.
-pub fn parameter_variables(agent: &AgentName, mut set: Vec<(String, String)>) -> Vec<(String, String)> {
-    set.extend(missing_parameters(agent, &set));
+/// With what the agent needs on this system and was not given. `version`: what its [`version_file`] says.
+pub fn parameter_variables(mut set: Vec<(String, String)>, version: Option<&str>) -> Vec<(String, String)> {
+    set.extend(version.and_then(parameter_for));
     set.into_iter().map(|(name, value)| (format!("OCF_RESKEY_{name}"), value)).collect()
 }
 

@@ -2,15 +2,14 @@
 
 use crate::built_in::BuiltInType;
 use crate::nfs::Export;
-use crate::process::{Identity, ProcessCommand};
 use crate::shared_program::SharedProgram;
 use crate::smb::{self, SmbShare};
 use crate::start::Start;
-use crate::{Call, Context, Failure, ResourceType, short_command};
+use crate::user_path::{Trouble, UserPath};
+use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
 use model::property::Range::Any;
 use model::property::row::{ALL_BITS, SWITCH, dword, list, text};
-use std::rc::Rc;
 use std::time::Duration;
 
 /// The name of the type.
@@ -105,19 +104,14 @@ pub(crate) fn folder(start: &Start) -> Result<&str, String> {
     }
 }
 
-/// In a process of its own, because looking at a file system that hangs blocks the process.
 async fn look(context: &Context) -> Result<(), Failure> {
     let path = context.start.text(PATH).trim();
-    let command = ProcessCommand {
-        program: "test".into(),
-        arguments: vec!["-d".into(), path.into()],
-        directory: "/".into(),
-        environment: Vec::new(),
-        receive_line: Rc::new(|_, _| {}),
-        identity: Identity::default(),
+    let why = match UserPath::new(context, path, LOOK_LIMIT).run("test", &["-d"]).await {
+        Ok(_) => return Ok(()),
+        Err(Trouble::Refused(_)) => format!("{path} is no folder here"),
+        Err(Trouble::Hangs(why)) => why,
     };
-    let looked = short_command::run(context, command, LOOK_LIMIT).await;
-    looked.map(drop).map_err(|_| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("{path} is no folder here")))
+    Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, why))
 }
 
 impl FileShare {

@@ -9,14 +9,13 @@ use crate::command_line::split_command_line;
 use crate::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
 use crate::installed::find_program;
 use crate::last_words::LastWords;
+use crate::machine_image::format_of;
 use crate::process::{Exit, Identity, LineReceiver, Process, ProcessCommand};
 use crate::start::Start;
 use crate::{Call, Context, Failure, ResourceType, short_command};
 use model::Win32Code;
 use model::property::Range::{Any, Within};
 use model::property::row::{dword, text};
-use std::fs::File;
-use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::Duration;
@@ -83,13 +82,12 @@ struct VirtualMachine {
 }
 
 impl VirtualMachine {
-    fn read_properties(&mut self, context: &Context) -> Result<(), String> {
+    async fn read_properties(&mut self, context: &Context) -> Result<(), String> {
         let name = format!("qemu-system-{}", std::env::consts::ARCH);
         let red_hat = || Some(PathBuf::from(RED_HAT_PROGRAM)).filter(|program| program.is_file());
         self.program = find_program(&name).or_else(red_hat).ok_or_else(|| format!("this node has no {name}"))?;
         self.directory = context.make_resource_directory()?;
-        let image = context.start.text("Image").trim();
-        let format = format_of(Path::new(image)).map_err(|error| format!("Image {image}: {error}"))?;
+        let format = format_of(context, context.start.text("Image").trim()).await?;
         self.arguments = arguments(&context.start, &self.directory, format)?;
         self.health = Health::read(&context.start)?;
         Ok(())
@@ -219,13 +217,6 @@ async fn ended(process: &mut dyn Process, exit: Exit, last_words: &LastWords) ->
     Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
 }
 
-/// QEMU must not guess the format: a guest that writes to a raw disk could make it look like another one.
-fn format_of(image: &Path) -> std::io::Result<&'static str> {
-    let mut start = [0; 4];
-    File::open(image)?.read_exact(&mut start)?;
-    Ok(if start == *b"QFI\xFB" { "qcow2" } else { "raw" })
-}
-
 fn arguments(start: &Start, directory: &Path, format: &str) -> Result<Vec<String>, String> {
     // A comma begins the next setting.
     let quoted = |path: &Path| path.display().to_string().replace(',', ",,");
@@ -265,6 +256,7 @@ impl ResourceType for VirtualMachine {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
             self.read_properties(context)
+                .await
                 .map_err(|why| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))
         })
     }
@@ -355,12 +347,5 @@ mod tests {
         }
         let line = machine(&[("Image", "/srv/a"), ("Bridge", "br0"), ("Options", "-vnc ':1'")]);
         assert!(line.contains("-nic bridge,br=br0,model") && line.ends_with(" -vnc :1"), "{line}");
-    }
-
-    #[test]
-    fn the_format_of_a_disk_is_read_from_it() {
-        let kind = |path: &str| format_of(Path::new(path)).map_err(|error| error.kind());
-        assert_eq!(kind("/proc/self/exe"), Ok("raw"));
-        assert_eq!(kind("/no/such/disk"), Err(std::io::ErrorKind::NotFound));
     }
 }

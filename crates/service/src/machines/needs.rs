@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use std::fs::{File, canonicalize, metadata, read_to_string, remove_file};
 use std::os::unix::fs::FileTypeExt;
 use std::path::{Path, PathBuf};
+use tokio::runtime::Handle;
 use tokio::task::spawn_blocking;
 
 #[derive(Serialize, Deserialize)]
@@ -32,8 +33,12 @@ pub(super) struct Marks(Vec<PathBuf>);
 
 impl Drop for Marks {
     fn drop(&mut self) {
-        for mark in &self.0 {
-            drop(remove_file(mark));
+        let marks = std::mem::take(&mut self.0);
+        let remove = move || marks.iter().for_each(|mark| drop(remove_file(mark)));
+        // On a shared volume this waits for the very threads of the runtime.
+        match Handle::try_current() {
+            Ok(runtime) => drop(runtime.spawn_blocking(remove)),
+            Err(_) => remove(),
         }
     }
 }

@@ -1,0 +1,85 @@
+//! A mount that hangs: what needs it fails in words and in time, and nothing else waits.
+
+use crate::support::{Host, Node, application, start, status, text, with_property};
+use host_proto::host::Start;
+use lab::write_script;
+use model::Value;
+use nix::sched::{CloneFlags, unshare};
+use rustix::mount::{MountFlags, MountPropagationFlags, UnmountFlags, mount, mount_change, unmount};
+use rustix::process::{getgid, getuid};
+use std::ffi::CString;
+use std::fs::{self, File};
+use std::io;
+use std::os::fd::AsRawFd;
+use std::path::{Path, PathBuf};
+
+/// A file system whose server never says a word. Only this thread and what it starts see it.
+struct Hanging {
+    folder: PathBuf,
+    _server: File,
+}
+
+impl Hanging {
+    fn mount(folder: &Path) -> io::Result<Hanging> {
+        unshare(CloneFlags::CLONE_NEWNS)?;
+        mount_change("/", MountPropagationFlags::PRIVATE | MountPropagationFlags::REC)?;
+        fs::create_dir(folder)?;
+        let server = File::options().read(true).write(true).open("/dev/fuse")?;
+        let (descriptor, user, group) = (server.as_raw_fd(), getuid().as_raw(), getgid().as_raw());
+        let options = CString::new(format!("fd={descriptor},rootmode=40000,user_id={user},group_id={group}"))?;
+        mount("hanging", folder, "fuse", MountFlags::empty(), options.as_c_str())?;
+        Ok(Hanging { folder: folder.to_owned(), _server: server })
+    }
+}
+
+impl Drop for Hanging {
+    fn drop(&mut self) {
+        let _ = unmount(&self.folder, UnmountFlags::DETACH);
+    }
+}
+
+/// Each type that has a path among its properties.
+fn users_of(path: &str) -> Vec<Start> {
+    let address = Value::MultiSz(vec!["127.0.0.1".into()]);
+    let mut users = vec![
+        with_property(application(2, 1, "sleep 600"), "CurrentDirectory", text(path)),
+        application(3, 1, path),
+        start(4, 1, "Generic Script", &[("ScriptFilepath", text(path))]),
+        start(5, 1, "Virtual Machine", &[("Image", text(path))]),
+        start(6, 1, "File Share", &[("ShareName", text("Data")), ("Path", text(path)), ("Addresses", address)]),
+    ];
+    // Else only the agent looks at the data.
+    if !Path::new("/usr/bin/pg_ctl").exists() {
+        users.push(start(7, 1, "ocf:heartbeat:pgsql", &[("pgdata", text(path))]));
+    }
+    users
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn only_what_needs_a_mount_that_hangs_waits_for_it() {
+    let node = Node::new();
+    let hanging = match Hanging::mount(&node.file("mount")) {
+        Ok(hanging) => hanging,
+        Err(error) => return eprintln!("skipped: no file system can be mounted: {error}"),
+    };
+    write_script(&node.file(&format!("qemu-system-{}", std::env::consts::ARCH)), "#!/bin/sh\n");
+    let programs = format!("{}:{}", node.path().display(), std::env::var("PATH").unwrap());
+    let mut host = Host::start_with(&node, "PATH", &programs).await;
+    host.lease_ms(3_600_000);
+    let path = hanging.folder.join("data").display().to_string();
+    let users = users_of(&path);
+    for user in users.clone() {
+        host.ask_start(Start { pending_timeout_ms: 2_000, ..user }).await;
+    }
+    host.bring_online(application(1, 1, "sleep 600")).await;
+    host.ask_stop(1, 1).await;
+    assert_eq!(status(&host.report(1).await), "offline");
+    for (number, _) in (2..).zip(&users) {
+        let report = host.report(number).await;
+        assert!(report.message.contains(&path) && report.message.contains("does not answer"), "{report:?}");
+        if status(&report) != "failed, gone" {
+            assert_eq!([status(&report), status(&host.report(number).await)], ["failed", "gone"]);
+        }
+    }
+    node.expect_only_host_and_guard(host.pid());
+}

@@ -1,0 +1,90 @@
+//! The format of a virtual machine's disk.
+//!
+//! QEMU must not guess it. It would start a qcow2 image without its header as a raw disk. And a guest can write anything to a raw disk, also the header
+//! of a qcow2 image that names a file of the node, which the guest would then read.
+
+use crate::context::Context;
+use crate::user_path::{Trouble, UserPath};
+use std::path::Path;
+
+/// The header of qcow2 as far as it is read, and the offsets of its fields (`docs/interop/qcow2` of QEMU).
+const HEADER_BYTES: usize = 80;
+const MAGIC: &[u8] = b"QFI\xFB";
+const VERSION: usize = 7;
+const BACKING_FILE: usize = 8;
+const L1_TABLE: usize = 40;
+const REFCOUNT_TABLE: usize = 48;
+/// From version 3 on.
+const INCOMPATIBLE_FEATURES: usize = 72;
+const EXTERNAL_DATA_FILE: u64 = 1 << 2;
+
+#[derive(PartialEq, Eq, Debug)]
+enum Format {
+    Raw,
+    /// With the offset of the last table that the header names.
+    Qcow2(u64),
+}
+
+/// As QEMU calls it, or why the image cannot be used.
+pub(crate) async fn format_of(context: &Context, image: &str) -> Result<&'static str, String> {
+    let file = UserPath::new(context, image, context.start.call_limit());
+    let unread = |trouble: Trouble| format!("Image cannot be read: {trouble}");
+    let header = file.bytes(0, HEADER_BYTES).await.map_err(unread)?;
+    let Format::Qcow2(table) = judge(image, &header).map_err(|why| format!("Image {image} {why}"))? else {
+        return Ok("raw");
+    };
+    // QEMU reads zeros past the end, and would take the disk for an empty one.
+    match file.bytes(table, 1).await {
+        Ok(bytes) if !bytes.is_empty() => Ok("qcow2"),
+        Err(trouble @ Trouble::Hangs(_)) => Err(unread(trouble)),
+        _ => Err(format!("Image {image} is damaged: it ends before its tables")),
+    }
+}
+
+fn judge(image: &str, header: &[u8]) -> Result<Format, &'static str> {
+    let is_named = |format| Path::new(image).extension().is_some_and(|end| end.eq_ignore_ascii_case(format));
+    if header.len() < HEADER_BYTES {
+        return Err("is empty or cut short");
+    }
+    if is_named("raw") || !header.starts_with(MAGIC) {
+        return if is_named("qcow2") { Err("is damaged: it has no qcow2 header") } else { Ok(Format::Raw) };
+    }
+    let field = |at: usize| header[at..].first_chunk().map_or(0, |bytes| u64::from_be_bytes(*bytes));
+    let has_data_file = header[VERSION] >= 3 && field(INCOMPATIBLE_FEATURES) & EXTERNAL_DATA_FILE != 0;
+    if (field(BACKING_FILE) != 0 || has_data_file) && !is_named("qcow2") {
+        return Err("refers to another file of the node, which only an image whose name ends in .qcow2 may do");
+    }
+    Ok(Format::Qcow2(field(L1_TABLE).max(field(REFCOUNT_TABLE))))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn qcow2(fields: &[(usize, u64)]) -> Vec<u8> {
+        let mut header = b"QFI\xFB\0\0\0\x03".to_vec();
+        header.resize(HEADER_BYTES, 0);
+        for (at, value) in fields {
+            header[*at..at + 8].copy_from_slice(&value.to_be_bytes());
+        }
+        header
+    }
+
+    #[test]
+    fn the_header_counts_unless_the_name_says_the_format() {
+        let header = qcow2(&[(L1_TABLE, 0x3_0000), (REFCOUNT_TABLE, 0x1_0000)]);
+        assert_eq!(judge("/srv/a.img", &header), Ok(Format::Qcow2(0x3_0000)));
+        assert_eq!(judge("/srv/a.raw", &header), Ok(Format::Raw));
+        assert_eq!(judge("/dev/sdb", &[0; HEADER_BYTES]), Ok(Format::Raw));
+        assert!(judge("/srv/a.QCOW2", &[0; HEADER_BYTES]).is_err());
+        assert!((0..HEADER_BYTES).all(|length| judge("/srv/a.qcow2", &header[..length]).is_err()));
+    }
+
+    #[test]
+    fn a_guest_cannot_make_its_disk_refer_to_a_file_of_the_node() {
+        for field in [(BACKING_FILE, 0x200), (INCOMPATIBLE_FEATURES, EXTERNAL_DATA_FILE)] {
+            assert!(judge("/srv/a.img", &qcow2(&[field])).is_err());
+            assert!(judge("/srv/a.qcow2", &qcow2(&[field])).is_ok());
+        }
+    }
+}
