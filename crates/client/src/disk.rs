@@ -1,8 +1,11 @@
 //! Disks that the nodes share.
 
-use crate::{Client, Object, PropertyChange, PropertyScope};
-use model::{Refusal, Value, Win32Code, group_type};
+use crate::volume::into_group;
+use crate::{Client, Object, PropertyChange, PropertyScope, ResourceView};
+use model::{Refusal, ResourceState, Value, Win32Code, group_type};
 use proto::client::{Disk, DisksReply, DisksRequest};
+use proto::command::Command;
+use proto::command::types::ResourceCommand;
 
 pub(crate) const DISK: &str = "Physical Disk";
 /// As WSFC calls them.
@@ -23,6 +26,19 @@ pub struct NewDisk {
     pub without_reservations: bool,
 }
 
+impl NewDisk {
+    fn properties(&self) -> Vec<PropertyChange> {
+        let mut properties = vec![("DiskId", Value::Sz(self.id.clone()))];
+        if !self.mounts.is_empty() {
+            properties.push(("MountPoints", Value::MultiSz(self.mounts.clone())));
+        }
+        if self.without_reservations {
+            properties.push(("UseReservations", Value::Dword(0)));
+        }
+        properties.into_iter().map(|(name, value)| PropertyChange { name: name.into(), value: Some(value) }).collect()
+    }
+}
+
 impl Client {
     /// The disks that the nodes see, and the nodes of which nothing is known. Answered without quorum.
     pub async fn disks(&self) -> Result<DisksReply, Refusal> {
@@ -31,6 +47,7 @@ impl Client {
 
     /// Makes a resource of it, which is offline. Answers its id.
     pub async fn add_disk(&self, disk: NewDisk) -> Result<String, Refusal> {
+        let changes = disk.properties();
         let group = match disk.group {
             Some(group) => group,
             None => self.available_storage().await?,
@@ -40,21 +57,30 @@ impl Client {
             None => self.free_disk_name().await?,
         };
         let id = self.create_resource(&group, &name, DISK, false).await?.to_string();
-        let mut properties = vec![("DiskId", Value::Sz(disk.id))];
-        if !disk.mounts.is_empty() {
-            properties.push(("MountPoints", Value::MultiSz(disk.mounts)));
-        }
-        if disk.without_reservations {
-            properties.push(("UseReservations", Value::Dword(0)));
-        }
-        let change = |(name, value): (&str, Value)| PropertyChange { name: name.into(), value: Some(value) };
-        let changes = properties.into_iter().map(change).collect();
         if let Err(refusal) = self.set_properties(Object::Resource(&id), PropertyScope::Private, changes).await {
             // What is refused leaves nothing behind. One that cannot be deleted is shown by `resource list`.
             let _ = self.delete_resource(&id).await;
             return Err(refusal);
         }
         Ok(id)
+    }
+
+    /// Gives a disk that is a resource already the group, name and folders that `new` names, all or none of them. It is offline then.
+    pub async fn assign_disk(&self, disk: &ResourceView, new: NewDisk) -> Result<(), Refusal> {
+        let (scope, changes) = (PropertyScope::Private, new.properties());
+        let set = ResourceCommand::SetProperties { resource: disk.id.clone(), scope, changes };
+        let rename = new.name.map(|name| ResourceCommand::Rename { resource: disk.id.clone(), name });
+        let mut steps: Vec<Command> = [set].into_iter().chain(rename).map(Command::Resource).collect();
+        if let Some(group) = new.group {
+            let group = self.group(&group).await?.id;
+            steps.extend((group != disk.group_id).then(|| into_group(disk, group)));
+        }
+        self.take_disk_offline(disk).await?;
+        let assigned = self.execute_together(steps, None).await;
+        if assigned.is_err() && disk.state() == ResourceState::Online {
+            self.online_resource(&disk.id).await?;
+        }
+        assigned.map(drop)
     }
 
     /// The id of the group of disks that no role uses.

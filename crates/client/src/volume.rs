@@ -126,12 +126,17 @@ impl Client {
         Ok(())
     }
 
-    /// Whatever becomes of it, the disk is online afterwards if it can be.
-    pub(crate) async fn change_offline(&self, disk: &ResourceView, steps: Vec<Command>) -> Result<(), Refusal> {
+    pub(crate) async fn take_disk_offline(&self, disk: &ResourceView) -> Result<(), Refusal> {
         if self.offline_resource(&disk.id).await? == Reply::Pending {
             let is_offline = |now: &ResourceView| now.state() == ResourceState::Offline;
             self.wait_for_resource(&disk.id, is_offline, CHANGE_LIMIT).await?;
         }
+        Ok(())
+    }
+
+    /// Whatever becomes of it, the disk is online afterwards if it can be.
+    pub(crate) async fn change_offline(&self, disk: &ResourceView, steps: Vec<Command>) -> Result<(), Refusal> {
+        self.take_disk_offline(disk).await?;
         let changed = self.execute_together(steps, None).await;
         if self.online_resource(&disk.id).await? == Reply::Pending {
             let has_ended = |now: &ResourceView| !now.state().is_pending();

@@ -39,6 +39,9 @@ pub(crate) enum NodeCommand {
         /// Number of its storage, a new one for each disk of the node [default: the cluster chooses]
         #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
         storage: Option<u32>,
+        /// Do not put the unused disks that all nodes see into Available Storage
+        #[arg(long)]
+        no_storage: bool,
         /// Instead of configuring it over the network, write its settings to this file; `-` is standard output
         #[arg(long, value_name = "FILE")]
         settings: Option<PathBuf>,

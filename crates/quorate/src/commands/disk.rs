@@ -6,8 +6,9 @@ use crate::failure::Failure;
 use crate::view::{DiskView, ResourceView};
 use crate::wait::{self, ResourceGoal};
 use crate::{render, shell};
-use client::{Disk, DisksReply, Reply, find_disk};
-use model::Win32Code;
+use client::{Disk, DisksReply, Refusal, Reply, find_disk};
+use model::{Win32Code, group_type};
+use resource_types::PHYSICAL_DISK;
 
 pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
     let DisksReply { disks, missing } = session.client.disks().await?;
@@ -22,35 +23,59 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Add(NewDisk { all_available: true, group, .. }) => add_all(session, disks, group).await,
         Arguments::Add(new) => {
-            let disk = find_disk(&disks, new.disk.as_deref().unwrap_or_default())?.clone();
-            check(&disk, &new)?;
-            let (group, name, mounts) = (new.group, new.name, new.mount);
-            let id = disk.id.clone();
-            let without_reservations = disk.takes_reservations == Some(false);
-            let view = add(session, client::NewDisk { id, group, name, mounts, without_reservations }).await?;
+            let disk = find_disk(&disks, new.disk.as_deref().unwrap_or_default())?;
+            let view = add(session, disk, new).await?;
             session.output.answer(&view, |_| wait::resource_sentence(&view));
             Ok(())
         }
     }
 }
 
-/// Into Available Storage, and answers the name of its resource.
-pub(super) async fn add_to_storage(session: &Session<'_>, disk: &Disk) -> Result<String, Failure> {
-    let new = NewDisk::default();
-    check(disk, &new)?;
-    let added = add(session, client::NewDisk { id: disk.id.clone(), ..client::NewDisk::default() }).await?;
-    Ok(added.name)
+/// The name of the resource of a disk that is to become a shared volume or the witness. One that no group uses is online in Available Storage then.
+pub(super) async fn resource_of(session: &Session<'_>, text: &str) -> Result<String, Failure> {
+    let resource = match session.client.resource(text).await {
+        Err(Refusal { code: Win32Code::ERROR_RESOURCE_NOT_FOUND, .. }) => {
+            let disks = session.client.disks().await?.disks;
+            let disk = find_disk(&disks, text)?;
+            if disk.resource.is_empty() {
+                return Ok(add(session, disk, NewDisk::default()).await?.name);
+            }
+            session.client.resource(&disk.resource).await?
+        }
+        found => found?,
+    };
+    if is_spare(session, &resource).await? {
+        bring_online(session, &resource.id).await?;
+    }
+    Ok(resource.name)
+}
+
+/// Whether it is a disk that waits in Available Storage.
+async fn is_spare(session: &Session<'_>, resource: &client::ResourceView) -> Result<bool, Failure> {
+    let group = session.client.group(&resource.group_id).await?;
+    Ok(resource.type_name == PHYSICAL_DISK
+        && group.group_type == group_type::AVAILABLE_STORAGE
+        && !resource.maintenance)
+}
+
+/// The resource that the disk has in Available Storage, if any. Refused when another group has it.
+pub(super) async fn spare_of(session: &Session<'_>, disk: &Disk) -> Result<Option<client::ResourceView>, Failure> {
+    if disk.resource.is_empty() {
+        return Ok(None);
+    }
+    let resource = session.client.resource(&disk.resource).await?;
+    if is_spare(session, &resource).await? {
+        return Ok(Some(resource));
+    }
+    let message = format!("The disk {} is that of resource \"{}\" already", disk.id, resource.name);
+    let next = shell::quorate(&["resource", "show", &resource.name]);
+    Err(Failure::refused(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(next))
 }
 
 /// What would only fail when it comes online.
 fn check(disk: &Disk, new: &NewDisk) -> Result<(), Failure> {
     let view = DiskView::from(disk.clone());
     let refuse = |code, why: String| Failure::refused(code, why).next("quorate disk list");
-    if let Some(resource) = &view.resource {
-        let message = format!("The disk {} is that of resource \"{resource}\" already", disk.id);
-        let next = shell::quorate(&["resource", "show", resource]);
-        return Err(Failure::refused(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(next));
-    }
     if let Some(obstacle) = view.obstacle() {
         return Err(refuse(Win32Code::ERROR_NOT_SUPPORTED, format!("The disk cannot be clustered: {obstacle}")));
     }
@@ -68,32 +93,66 @@ fn check(disk: &Disk, new: &NewDisk) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Those that every node sees which has answered.
-async fn add_all(session: &Session<'_>, disks: Vec<Disk>, group: Option<String>) -> Result<(), Failure> {
+/// Those that every node sees and nobody uses.
+async fn available(session: &Session<'_>, mut disks: Vec<Disk>) -> Result<Vec<Disk>, Failure> {
     let nodes = session.client.nodes().await?;
-    let all_see = |view: &DiskView| nodes.iter().all(|node| view.nodes().contains(&node.name.as_str()));
-    let views = disks.into_iter().map(DiskView::from);
-    let ids: Vec<String> = views.filter(|view| view.available && all_see(view)).filter_map(|view| view.id).collect();
-    if ids.is_empty() {
+    disks.retain(|disk| {
+        let view = DiskView::from(disk.clone());
+        view.available && nodes.iter().all(|node| view.nodes().contains(&node.name.as_str()))
+    });
+    Ok(disks)
+}
+
+/// Puts the available disks into Available Storage. They stay offline, and so unreserved: a machine outside the cluster may use one.
+pub(super) async fn fill_available_storage(session: &Session<'_>) -> Result<(), Failure> {
+    // Before functional level 2.
+    if session.client.resource_type(PHYSICAL_DISK).await.is_err() {
+        return Ok(());
+    }
+    for disk in available(session, session.client.disks().await?.disks).await? {
+        session.client.add_disk(client::NewDisk { id: disk.id.clone(), ..client::NewDisk::default() }).await?;
+        if !session.output.is_json() {
+            session.output.note(&format!("All nodes see the disk {}: it is in Available Storage now", disk.id));
+        }
+    }
+    Ok(())
+}
+
+async fn add_all(session: &Session<'_>, disks: Vec<Disk>, group: Option<String>) -> Result<(), Failure> {
+    let disks = available(session, disks).await?;
+    if disks.is_empty() {
         session.done(Reply::Done, "No disk is available that all nodes see: quorate disk list says why");
         return Ok(());
     }
     let mut added = Vec::new();
-    for id in ids {
-        added.push(add(session, client::NewDisk { id, group: group.clone(), ..client::NewDisk::default() }).await?);
+    for disk in disks {
+        added.push(add(session, &disk, NewDisk { group: group.clone(), ..NewDisk::default() }).await?);
     }
     session.output.answer(&added, |page| render::resource_list(page, &added));
     Ok(())
 }
 
-async fn add(session: &Session<'_>, disk: client::NewDisk) -> Result<ResourceView, Failure> {
-    let id = session.client.add_disk(disk).await?;
-    let before = session.client.resource(&id).await?;
-    let reply = session.client.online_resource(&id).await?;
+async fn add(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<ResourceView, Failure> {
+    let spare = spare_of(session, disk).await?;
+    check(disk, &new)?;
+    let is_assigned = new.group.is_some() || new.name.is_some() || !new.mount.is_empty();
+    let (id, without_reservations) = (disk.id.clone(), disk.takes_reservations == Some(false));
+    let new = client::NewDisk { id, group: new.group, name: new.name, mounts: new.mount, without_reservations };
+    let id = match spare {
+        Some(spare) if is_assigned => session.client.assign_disk(&spare, new).await.map(|()| spare.id)?,
+        Some(spare) => spare.id,
+        None => session.client.add_disk(new).await?,
+    };
+    bring_online(session, &id).await
+}
+
+async fn bring_online(session: &Session<'_>, id: &str) -> Result<ResourceView, Failure> {
+    let before = session.client.resource(id).await?;
+    let reply = session.client.online_resource(id).await?;
     let after = if reply == Reply::Pending && !session.global.no_wait {
         wait::resource(session, before, ResourceGoal::Online).await?
     } else {
-        session.client.resource(&id).await?
+        session.client.resource(id).await?
     };
     Ok(ResourceView::from(after))
 }

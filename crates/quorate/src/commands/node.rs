@@ -26,10 +26,10 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Show { node } => show(session, &node).await,
         Arguments::Status => status::of_this_service(session).await,
-        Arguments::Add { name, address, code, storage, settings, state_dir, socket } => {
+        Arguments::Add { name, address, code, storage, no_storage, settings, state_dir, socket } => {
             let new = New { name, address: node_add::read_address(&address)?, storage };
             match (code, settings) {
-                (Some(code), _) => node_add::over_the_network(session, new, &code).await,
+                (Some(code), _) => node_add::over_the_network(session, new, &code, !no_storage).await,
                 (None, Some(file)) => node_add::by_file(session, new, Places { file, state_dir, socket }).await,
                 (None, None) => Err(node_add::no_code()),
             }

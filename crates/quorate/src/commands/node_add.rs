@@ -1,6 +1,6 @@
 //! `quorate node add`, over the network or by a file, and `quorate node replace`.
 
-use super::Session;
+use super::{Session, disk};
 use crate::failure::Failure;
 use crate::shell;
 use crate::view::NodeView;
@@ -55,7 +55,12 @@ pub(super) fn no_code() -> Failure {
 }
 
 /// Has the machine at the address become a node.
-pub(super) async fn over_the_network(session: &Session<'_>, new: New, code: &str) -> Result<(), Failure> {
+pub(super) async fn over_the_network(
+    session: &Session<'_>,
+    new: New,
+    code: &str,
+    with_disks: bool,
+) -> Result<(), Failure> {
     let node = new.with_code(code)?;
     let (name, address) = (node.name.clone(), node.address.clone());
     let to_add = (!session.global.no_wait).then_some(session.global.timeout);
@@ -67,6 +72,9 @@ pub(super) async fn over_the_network(session: &Session<'_>, new: New, code: &str
         return Ok(());
     }
     let view = NodeView::from(wait::node_up(session, &name).await?);
+    if with_disks && disk::fill_available_storage(session).await.is_err() {
+        session.output.warn("shared disks may be missing from Available Storage: quorate disk add --all-available");
+    }
     session.output.answer(&view, |_| format!("{} is {} with the address {address}", view.name, view.state));
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! `quorate quorum`.
 
-use super::{Session, volume};
+use super::{Session, disk};
 use crate::args::quorum::{QuorumCommand as Arguments, Witness};
 use crate::cloud::cloud;
 use crate::failure::Failure;
@@ -40,7 +40,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             say_witness(session, &url).await;
         }
         Arguments::Set(Witness { disk: Some(disk), .. }) => {
-            let disk = volume::resource_of(session, &disk).await?;
+            let disk = disk::resource_of(session, &disk).await?;
             client.set_disk_witness(&disk, session.global.timeout).await?;
             say_witness(session, &disk).await;
         }

@@ -1,6 +1,6 @@
 //! `quorate role`: makes the objects of a plan one after the other, and takes all of them away when one is refused.
 
-use super::{Session, group, resource};
+use super::{Session, disk, group, resource};
 use crate::args::role::{Role, RoleCommand};
 use crate::args::set::Assignment;
 use crate::failure::Failure;
@@ -9,22 +9,23 @@ use crate::role::{Plan, Planned, plan, role_of};
 use crate::value_text;
 use crate::view::RolePlanView;
 use crate::wait::{self, GroupGoal};
-use client::{Command, ObjectKind, Reply};
+use client::{Command, NewDisk, ObjectKind, Reply, ResourceView, find_disk};
 use model::property::{self, Access, Property};
 use model::{GroupId, Guid, NodeId, Win32Code, fold, near_name, shell_word};
 use proto::command::types::GroupCommand;
-use resource_types::BuiltInType;
+use resource_types::{BuiltInType, DISK_ID, PHYSICAL_DISK};
 
 pub(super) async fn run(session: &Session<'_>, command: RoleCommand) -> Result<(), Failure> {
     let RoleCommand::Create(kind) = command;
-    let (plan, role) = (plan(&kind)?, role_of(&kind));
+    let (mut plan, role) = (plan(&kind)?, role_of(&kind));
     check(session, &plan).await?;
+    let spare = find_its_disk(session, &mut plan, role).await?;
     if role.dry_run {
         let view = RolePlanView::from(&plan);
         session.output.answer(&view, |page| render::role_plan_page(page, &view));
         return Ok(());
     }
-    let group = create(session, &plan, role).await?;
+    let group = create(session, &plan, role, spare).await?;
     if role.offline {
         return group::show(session, &group).await;
     }
@@ -33,6 +34,34 @@ pub(super) async fn run(session: &Session<'_>, command: RoleCommand) -> Result<(
         Ok(reply) => group::operate(session, &group, async { Ok(reply) }, GroupGoal::Online(None)).await,
         Err(refusal) => Err(undo(session, &plan, &group, refusal.into()).await),
     }
+}
+
+/// A disk that the role takes from Available Storage.
+struct Spare {
+    resource: ResourceView,
+    wanted: NewDisk,
+}
+
+/// Has the plan name its disk as the nodes do. A role may be prepared for a disk that is not connected yet.
+async fn find_its_disk(session: &Session<'_>, plan: &mut Plan, role: &Role) -> Result<Option<Spare>, Failure> {
+    let planned = plan.resources.iter_mut().find(|resource| resource.type_name == PHYSICAL_DISK);
+    let (Some(planned), Some(typed)) = (planned, &role.disk) else { return Ok(None) };
+    let disks = session.client.disks().await?.disks;
+    let disk = match find_disk(&disks, typed) {
+        Err(unseen) if unseen.code == Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED && (role.offline || role.dry_run) => {
+            session
+                .output
+                .warn(&format!("no node sees a disk {typed}; its {DISK_ID} has to be the ID from `quorate disk list`"));
+            return Ok(None);
+        }
+        found => found?,
+    };
+    for property in planned.properties.iter_mut().filter(|property| property.name == DISK_ID) {
+        property.text = Some(disk.id.clone());
+    }
+    let (name, mounts) = (Some(planned.name.clone()), role.mount.iter().cloned().collect());
+    let wanted = NewDisk { id: disk.id.clone(), name, mounts, ..NewDisk::default() };
+    Ok(disk::spare_of(session, disk).await?.map(|resource| Spare { resource, wanted }))
 }
 
 /// Whatever can be known to be refused before anything is made.
@@ -88,26 +117,34 @@ fn needs_level(what: &str, level: u32) -> Failure {
 }
 
 /// Answers the id of the group.
-async fn create(session: &Session<'_>, plan: &Plan, role: &Role) -> Result<String, Failure> {
+async fn create(session: &Session<'_>, plan: &Plan, role: &Role, spare: Option<Spare>) -> Result<String, Failure> {
     let client = &session.client;
     let owner = match &role.owner {
         Some(node) => client.node(node).await?.id,
         None => client.status().await?.node_id,
     };
     let group = client.create_group_on(&plan.group, plan.group_type, NodeId(owner)).await?.to_string();
-    match fill(session, plan, &group).await {
+    match fill(session, plan, &group, spare).await {
         Ok(()) => Ok(group),
         Err(failure) => Err(undo(session, plan, &group, failure).await),
     }
 }
 
-async fn fill(session: &Session<'_>, plan: &Plan, group: &str) -> Result<(), Failure> {
+async fn fill(session: &Session<'_>, plan: &Plan, group: &str, spare: Option<Spare>) -> Result<(), Failure> {
     let client = &session.client;
     let mut ids = Vec::new();
     for resource in &plan.resources {
+        if let Some(spare) = spare.as_ref().filter(|_| resource.type_name == PHYSICAL_DISK) {
+            ids.push(spare.resource.id.clone());
+            continue;
+        }
         let id = client.create_resource(group, &resource.name, resource.type_name, false).await?.to_string();
         resource::set_first(session, &id, resource.properties.clone()).await?;
         ids.push(id);
+    }
+    // After all that may be refused, because undoing the role would delete its resource.
+    if let Some(Spare { resource, wanted }) = spare {
+        client.assign_disk(&resource, NewDisk { group: Some(group.to_owned()), ..wanted }).await?;
     }
     for (resource, id) in plan.resources.iter().zip(&ids).filter(|(resource, _)| !resource.needs.is_empty()) {
         client.set_dependencies(id, &plan.expression(resource, |index| ids[index].clone())).await?;

@@ -7,7 +7,7 @@ use crate::args::volume::VolumeCommand as Arguments;
 use crate::failure::Failure;
 use crate::render;
 use crate::view::VolumeView;
-use client::{Refusal, Reply, find_disk};
+use client::Reply;
 
 pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
     let client = &session.client;
@@ -18,7 +18,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             Ok(())
         }
         Arguments::Add { disk, name } => {
-            let disk = resource_of(session, &disk).await?;
+            let disk = disk::resource_of(session, &disk).await?;
             let name = client.share_disk(&disk, name.as_deref()).await?;
             let view = VolumeView::from(client.volume(&name).await?);
             session
@@ -56,20 +56,5 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             session.done(Reply::Done, sentence);
             Ok(())
         }
-    }
-}
-
-/// Its name. A disk that is none yet is made one, in Available Storage.
-pub(super) async fn resource_of(session: &Session<'_>, text: &str) -> Result<String, Failure> {
-    match session.client.resource(text).await {
-        Ok(resource) => return Ok(resource.name),
-        Err(Refusal { code, .. }) if code == model::Win32Code::ERROR_RESOURCE_NOT_FOUND => {}
-        Err(refusal) => return Err(refusal.into()),
-    }
-    let disks = session.client.disks().await?.disks;
-    let disk = find_disk(&disks, text)?;
-    match disk.resource.is_empty() {
-        true => disk::add_to_storage(session, disk).await,
-        false => Ok(disk.resource.clone()),
     }
 }

@@ -9,6 +9,7 @@ mod file_server;
 use crate::args::role::{Role, RoleKind};
 use crate::args::set::Assignment;
 use crate::failure::Failure;
+use resource_types::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK};
 
 /// A group and its resources.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -28,14 +29,12 @@ pub(crate) struct Planned {
     pub(crate) needs: Vec<Vec<usize>>,
 }
 
-pub(crate) const PHYSICAL_DISK: &str = "Physical Disk";
-
 /// The objects of a role, in the order in which they are made.
 pub(crate) fn plan(kind: &RoleKind) -> Result<Plan, Failure> {
     let role = role_of(kind);
     let mut plan = Plan { group: role.name.clone(), group_type: group_type(kind), resources: Vec::new() };
     let disk = role.disk.as_ref().zip(role.mount.as_ref()).map(|(id, mount)| {
-        let properties = vec![set("DiskId", id), set("MountPoints", mount)];
+        let properties = vec![set(DISK_ID, id), set(MOUNT_POINTS, mount)];
         plan.add(Planned::new(format!("{}-disk", role.name), PHYSICAL_DISK, properties))
     });
     match kind {
