@@ -196,11 +196,16 @@ impl State {
         properties
     }
 
+    /// Whether any node is no member now.
+    pub fn misses_a_node(&self) -> bool {
+        self.config.nodes.keys().any(|node| self.active_incarnation(*node).is_none())
+    }
+
     /// What a disk has to know to be given up safely. Users cannot set that.
     fn complete_disk(&self, type_name: &str, properties: &mut Vec<(String, Value)>) {
         if fold::equals(type_name, PHYSICAL_DISK) {
             properties.retain(|(name, _)| !fold::equals(name, NODE_IS_SILENT));
-            if self.config.nodes.keys().any(|node| self.active_incarnation(*node).is_none()) {
+            if self.misses_a_node() {
                 properties.push((NODE_IS_SILENT.to_owned(), Value::Dword(1)));
             }
         }

@@ -13,7 +13,7 @@ pub const VOLUME_MEMBERS: &str = "VolumeMembers";
 /// What a Physical Disk is told when it is there for the witness of the cluster: 1.
 pub const WITNESS_DISK: &str = "WitnessDisk";
 
-/// What a Physical Disk is told when a node was silent at its start: 1. That node may have had the disk, and may still write to it.
+/// What a Physical Disk is told when a node was silent at its start, until all nodes are back: 1. That node may have had the disk, and may still write to it.
 pub const NODE_IS_SILENT: &str = "NodeIsSilent";
 
 /// Asks the disk now whether it does what it should; one that does not has failed. Of the codes that WSFC leaves to programs.
