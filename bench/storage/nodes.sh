@@ -21,8 +21,6 @@ bare_disk() {
     await 30 "the second disk is there" test -b /dev/sdd
 }
 
-is_everywhere() { [ "$(ask -o json volume list | grep -c '"state": "redirected"')" = 3 ]; }
-
 # As speed.py calls them.
 speed_of() {
     case $1 in
@@ -34,20 +32,19 @@ speed_of() {
     esac
 }
 
-mkdir -p /q /ClusterStorage
+mkdir -p /q
 mv /quorate /usr/bin/quorate
 begin "the disks are made, with a path for each node"
 disk
 bare_disk
 modprobe -a nfsd nfs nfsv4
 nodes
-for number in 1 2 3; do on $number mount -t tmpfs t /ClusterStorage; done
 form 500
 
 begin "one becomes a shared volume"
 mkfs.xfs -q /dev/sda
-must volume add "$(cat /sys/block/sda/device/wwid)"
-await 60 "every node has the volume" is_everywhere
+must volume add "$id"
+await 60 "every node has the volume" has_everywhere
 home=$(ask -o json volume list | member coordinator)
 home=${home#n}
 away=$((home % 3 + 1))

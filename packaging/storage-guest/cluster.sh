@@ -41,18 +41,22 @@ is_online() {
     ask -o json group show "$1" >/q/group
     [ "$(member state </q/group)" = Online ] && test "$(member owner </q/group)" "$2" "$3"
 }
+has_everywhere() { [ "$(ask -o json volume list | grep -c '"state": "redirected"')" = 3 ]; }
 # What an application was told to be on the disk (blocks.py).
 taken() { wc -l </q/taken; }
 has_taken_more() { [ "$(taken)" -gt $(($1 + 20)) ]; }
 
 # The processes of a node: its service, and all that it has started.
-processes_of() {
-    for process in /proc/[0-9]*; do
-        { tr '\0' '\n' <"$process/environ"; } 2>/dev/null | grep -qx "NODE=$1" && echo "${process#/proc/}"
-    done
+processes_of() { grep -lzx "NODE=$1" /proc/[0-9]*/environ 2>/dev/null | cut -d/ -f3; }
+# A node that is frozen or cut off would keep the next question waiting.
+ask_another_than() { for other in $NODES; do [ "n$other" = "$1" ] || echo "$other" >/q/good; done; }
+cut_off_node() {
+    ask_another_than "$1"
+    ip link set "v${1#n}" down
 }
 # What one of them was just starting is found the second time.
 signal() {
+    ask_another_than "$2"
     for _ in 1 2; do processes_of "$2" | xargs kill "$1" 2>/dev/null; done
 }
 
@@ -78,9 +82,9 @@ TOML
     done
 }
 
-# As systemd does: another life begins when one has ended.
+# switch_on NODE [OPTIONS]. As systemd does: another life begins when one has ended.
 switch_on() {
-    on "$1" sh -c "while :; do NODE=n$1 quorate serve --settings /q/n$1/node.toml >>/q/n$1/log 2>&1; sleep 0.5; done" &
+    on "$1" sh -c "while :; do NODE=n$1 quorate serve --settings /q/n$1/node.toml ${2:-} >>/q/n$1/log 2>&1; sleep 0.5; done" &
 }
 
 # form DELAY: a cluster of the nodes. All of them share one processor, so their heartbeats are slower than usual, by DELAY in ms.

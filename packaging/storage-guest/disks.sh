@@ -19,7 +19,7 @@ rejoins() {
 }
 
 # The bytes on the disk, read by a node past its cache.
-content() { dd "if=/dev/$(path_of "${1#n}")" bs=1M iflag=direct 2>/dev/null | md5sum; }
+content() { dd "if=/dev/$(path_of "${1#n}")" bs=1M iflag=direct 2>/dev/null | cksum; }
 
 mkdir -p /q
 mv /quorate /usr/bin/quorate
@@ -27,14 +27,13 @@ begin "the program is tried in the guest"
 quorate --version || fail "it does not run: it was built for another system than Debian 12"
 begin "the disk is made, with a path for each node"
 disk
-id=$(cat /sys/block/sda/device/wwid)
 nodes
 
 form 1000
 
 begin "the commands of docs/disks.md are typed, which also make the file system"
 ask group list >/dev/null
-QUORATE_CLUSTER=/q/n$(cat /q/good)/quorate.sock python3 /page.py /disks.md "$id" /dev/sda || fail "the last command above is wrong"
+QUORATE_CLUSTER=/q/n$(cat /q/good)/quorate.sock python3 /page.py /disks.md "$id" "/dev/$(path_of 1)" || fail "the last command above is wrong"
 
 begin "the disk is added for an application"
 must group create DB
@@ -74,14 +73,20 @@ await 60 "the application writes" has_taken_more "$(taken)"
 
 begin "its owner is cut off from the others, and not from the disk"
 first=$(owner DB)
-ip link set "v${first#n}" down
+cut_off_node "$first"
 goes_on "$first"
 ip link set "v${first#n}" up
 rejoins "$first"
 
+begin "with all nodes back, the reservation ends when the disk goes offline"
+await 30 "its owner knows" eval "ask resource log disk | tail -1 | grep -q 'new properties'"
+must group offline DB
+[ "$(ask -o json disk list | member reserved_by)" = null ] || fail "it is still reserved"
+must group online DB
+
 begin "its owner loses the path to the disk"
 first=$(owner DB)
-echo 1 >"/sys/block/$(path_of "${first#n}")/device/delete"
+"${BUS}_disconnect" "${first#n}"
 goes_on "$first"
 
 begin "all that the disk has taken is read on another node"

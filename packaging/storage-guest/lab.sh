@@ -1,19 +1,36 @@
 # shellcheck shell=dash
-# The machines of the guest: one disk of the kernel's iSCSI target, and three nodes made of namespaces, each with a path of its own to
+# The machines of the guest: one disk of the kernel's iSCSI or NVMe target, and three nodes made of namespaces, each with a path of its own to
 # it. The kernel's loopback target would not do: PREEMPT AND ABORT hangs on it.
 
-# sda is the path of node 1, sdb that of node 2, sdc that of node 3.
-path_of() { echo a b c | cut -d' ' -f"$1" | sed 's/^/sd/'; }
+# The device by which a node reaches the disk.
+path_of() {
+    case $BUS in
+    nvme) echo "nvme$(($1 - 1))n1" ;;
+    *) echo sda sdb sdc | cut -d' ' -f"$1" ;;
+    esac
+}
 
+# Makes the disk, and sets `id`. It has 512 MB, because XFS is never smaller than 300.
 disk() {
     ip link set lo up
-    modprobe -a iscsi_target_mod target_core_mod iscsi_tcp sd_mod sg xfs
-    mkdir -p /etc/target /var/target/pr
+    modprobe -a configfs xfs
     mount -t configfs none /sys/kernel/config
+    "${BUS}_target"
+    for node in 1 2 3; do
+        "${BUS}_connect" $node
+        await 30 "node $node has a path to the disk" test -b "/dev/$(path_of $node)"
+    done
+    # shellcheck disable=SC2034 # for the scripts
+    id=$(cat "/sys/block/$(path_of 1)/wwid" "/sys/block/$(path_of 1)/device/wwid" 2>/dev/null)
+}
+
+scsi_target() {
+    modprobe -a iscsi_target_mod target_core_mod iscsi_tcp sd_mod sg
+    mkdir -p /etc/target /var/target/pr
     target=/sys/kernel/config/target
     store=$target/core/rd_mcp_0/lun0
     mkdir -p $store
-    # In pages of 4 KiB: 512 MB, because XFS is never smaller than 300.
+    # In pages of 4 KiB.
     echo rd_pages=131072 >$store/control
     echo 1 >$store/enable
     echo quorate-lun-0001 >$store/wwn/vpd_unit_serial
@@ -25,17 +42,31 @@ disk() {
         echo ${attribute#*=} >$group/attrib/${attribute%=*}
     done
     echo 1 >$group/enable
-    for node in 1 2 3; do
-        iscsistart -i iqn.2026-12.lab:n$node -t iqn.2026-12.lab:t -g 1 -a 127.0.0.$node -p 3260 2>&1 | tail -1
-        await 30 "node $node has a path to the disk" test -b "/dev/$(path_of $node)"
-    done
 }
+scsi_connect() { iscsistart -i "iqn.2026-12.lab:n$1" -t iqn.2026-12.lab:t -g 1 -a "127.0.0.$1" -p 3260 2>&1 | tail -1; }
+scsi_disconnect() { echo 1 >"/sys/block/$(path_of "$1")/device/delete"; }
+
+nvme_target() {
+    modprobe brd rd_nr=1 rd_size=524288
+    modprobe -a nvmet_tcp nvme_tcp
+    system=/sys/kernel/config/nvmet/subsystems/nqn.2026-12.lab:t port=/sys/kernel/config/nvmet/ports/1
+    mkdir -p $system/namespaces/1 $port
+    echo 1 >$system/attr_allow_any_host
+    for attribute in device_path=/dev/ram0 resv_enable=1 enable=1; do echo ${attribute#*=} >$system/namespaces/1/${attribute%=*}; done
+    for attribute in trtype=tcp adrfam=ipv4 traddr=127.0.0.1 trsvcid=4420; do echo ${attribute#*=} >$port/addr_${attribute%=*}; done
+    ln -s $system $port/subsystems/
+}
+nvme_connect() {
+    host=hostnqn=nqn.2026-12.lab:n$1,hostid=00000000-0000-4000-8000-00000000000$1
+    echo "transport=tcp,traddr=127.0.0.1,trsvcid=4420,nqn=nqn.2026-12.lab:t,$host" >/dev/nvme-fabrics
+}
+nvme_disconnect() { echo 1 >"/sys/block/$(path_of "$1")/device/delete_controller"; }
 
 nodes() {
     modprobe -a bridge veth
     ip link add br0 type bridge
     ip link set br0 up
-    mkdir -p /run/mnt /srv
+    mkdir -p /run/mnt /srv /ClusterStorage
     mount --make-rprivate /
     mount -t tmpfs t /run/mnt
     mount --make-private /run/mnt
@@ -54,6 +85,7 @@ nodes() {
             device=\$(readlink -f /sys/block/$path)
             mount -t tmpfs t /sys/block
             ln -s \$device /sys/block/$path
+            mount -t tmpfs t /ClusterStorage
             mount -t tmpfs t /run"
     done
 }
@@ -64,7 +96,32 @@ on() {
     nsenter --mount=/run/mnt/n"$node" --net=/run/netns/n"$node" "$@"
 }
 
-now() { cut -d' ' -f1 /proc/uptime; }
+# serve_nfs NODE [FOLDER]: as nfs-server.service does. In the folder it notes its clients for the next server.
+serve_nfs() {
+    mkdir -p /var/lib/nfs
+    on "$1" sh -ec "
+        mount -t tmpfs t /var/lib/nfs
+        mount -t nfsd nfsd /proc/fs/nfsd
+        touch /etc/exports /var/lib/nfs/etab
+        mkdir -p /run/pipes ${2:-}
+        mount -t rpc_pipefs pipes /run/pipes
+        nfsdcld --pipefsdir /run/pipes --storagedir ${2:-/var/lib/nfs}
+        rpc.mountd --no-nfs-version 3
+        exportfs -r
+        echo -3 >/proc/fs/nfsd/versions
+        # Seconds.
+        echo 10 >/proc/fs/nfsd/nfsv4leasetime
+        echo 10 >/proc/fs/nfsd/nfsv4gracetime
+        echo tcp 2049 >/proc/fs/nfsd/portlist
+        echo 8 >/proc/fs/nfsd/threads" || fail "n$1 has no NFS server"
+}
+
+# mount_nfs NODE SERVER FOLDER: each node is another client, which the server knows by the name of its machine.
+mount_nfs() {
+    on "$1" unshare --uts sh -c "hostname n$1 && mount -i -t nfs4 -o vers=4.2,addr=$2,clientaddr=10.0.0.$1 $2:/ $3" || fail "n$1 cannot mount $2"
+}
+
+now() { read -r uptime _ </proc/uptime && echo "$uptime"; }
 say() { echo "[$(now)] $*"; }
 
 # await SECONDS WHAT COMMAND...: until the command succeeds.

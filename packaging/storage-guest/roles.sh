@@ -96,7 +96,6 @@ disk_database() {
     database /srv/stock/data
 }
 
-has_everywhere() { [ "$(ask -o json volume list | grep -c '"state": "redirected"')" = 3 ]; }
 volume_database() {
     begin "a role is created on a shared volume"
     mkfs.xfs -q -f /dev/sda
@@ -108,21 +107,6 @@ volume_database() {
     database /ClusterStorage/Volume1/stock
     must volume remove Volume1
 }
-
-# As nfs-server.service does on each of them.
-NFS_SERVER='
-    mount -t tmpfs t /var/lib/nfs
-    mount -t nfsd nfsd /proc/fs/nfsd
-    touch /etc/exports /var/lib/nfs/etab
-    rpc.mountd --no-nfs-version 3
-    exportfs -r
-    echo -3 >/proc/fs/nfsd/versions
-    # Seconds.
-    echo 10 >/proc/fs/nfsd/nfsv4leasetime
-    echo 10 >/proc/fs/nfsd/nfsv4gracetime
-    echo tcp 2049 >/proc/fs/nfsd/portlist
-    echo 8 >/proc/fs/nfsd/threads
-'
 
 copies() { ls /q/copied* 2>/dev/null | wc -l; }
 # There and back, again and again. Each copy has to be whole.
@@ -143,7 +127,7 @@ is_copied() {
 
 share() {
     begin "a role is created that serves a folder over NFS"
-    for node in $NODES; do on "$node" sh -exc "$NFS_SERVER" || fail "n$node has no NFS server"; done
+    for node in $NODES; do serve_nfs "$node"; done
     mkfs.xfs -q -f /dev/sda
     must role create file-server Home --protocol nfs --share /srv/home --client 10.0.0.0/24 --disk "$id" --mount /srv/home --address 10.0.0.91 \
         --owner n1 --offline Options=no_root_squash
@@ -162,21 +146,17 @@ share() {
     must group delete Home --force
 }
 
-mkdir -p /q /srv/stock /srv/home /ClusterStorage /dev/shm /var/lib/nfs
+mkdir -p /q /srv/stock /srv/home /dev/shm
 mount -t tmpfs t /dev/shm
 rm -rf /var/run
 ln -s /run /var/run
 mv /quorate /usr/bin/quorate
 begin "the disk is made, with a path for each node"
 disk
-id=$(cat /sys/block/sda/device/wwid)
 modprobe -a nfsd nfs nfsv4
 nodes
 client_machine
-for node in $NODES; do
-    on "$node" mount -t tmpfs t /ClusterStorage
-    on "$node" mkdir -m 777 /run/postgresql
-done
+for node in $NODES; do on "$node" mkdir -m 777 /run/postgresql; done
 form "${DELAY:-1000}"
 must cluster set QuarantineThreshold=0
 # The client has the same /etc/hosts as the nodes.

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """shared.py hold FILE NOTES: a program with an open, locked file on a shared volume, to which it writes numbered blocks without a pause.
 shared.py check FILE NOTES: whether each block that the volume has taken is there, as it was written, and how long the longest write took.
+shared.py locked FILE: whether another program has locked it.
 
 NOTES lies elsewhere. It ends when the file NOTES.stop is there."""
 
@@ -28,7 +29,7 @@ def hold(path: str, notes: str) -> None:
         while not os.path.exists(notes + ".stop"):
             begun = time.monotonic()
             os.pwrite(file, block(number), number % BLOCKS * BLOCK)
-            taken.write(f"{number} {time.monotonic() - begun:.2f}\n")
+            taken.write(f"{number} {time.monotonic() - begun:.2f} {time.monotonic():.2f}\n")
             number += 1
             time.sleep(0.05)
         taken.write("end\n")
@@ -37,7 +38,7 @@ def hold(path: str, notes: str) -> None:
 def check(path: str, notes: str) -> int:
     with open(notes, encoding="ascii") as lines:
         said = [line.split() for line in lines]
-    taken = [(int(line[0]), float(line[1])) for line in said if len(line) == 2]
+    taken = [(int(line[0]), float(line[1])) for line in said if len(line) == 3]
     file = os.open(path, os.O_RDONLY)
     numbers = [number for number, _ in taken][-BLOCKS:]
     wrong = [number for number in numbers if os.pread(file, BLOCK, number % BLOCKS * BLOCK) != block(number)]
@@ -46,7 +47,17 @@ def check(path: str, notes: str) -> int:
     return 0 if taken and not wrong and said[-1] == ["end"] and longest <= LONGEST_WRITE else 1
 
 
+def is_locked(path: str) -> bool:
+    try:
+        fcntl.lockf(os.open(path, os.O_RDWR), fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return True
+    return False
+
+
 if __name__ == "__main__":
     if sys.argv[1] == "check":
         sys.exit(check(*sys.argv[2:]))
+    if sys.argv[1] == "locked":
+        sys.exit(not is_locked(sys.argv[2]))
     hold(*sys.argv[2:])

@@ -1,7 +1,7 @@
 # shellcheck shell=dash
 # shellcheck source=packaging/storage-guest/cluster.sh
 # A shared volume on three nodes of Quorate. Programs on two of them write without a pause to files that they have open and locked, while the node that
-# serves the volume is changed, killed, frozen and cut off, and loses its disk. Types every command of docs/volumes.md on its way. Runs in the guest.
+# serves the volume is changed, paused, killed, frozen and cut off, and loses its disk. Types every command of docs/volumes.md on its way. Runs in the guest.
 # The last line of a good run is "ALL PASSED". With STEPS=moved,frozen in the environment of `run` it plays only these.
 . /cluster.sh
 
@@ -9,7 +9,6 @@ VOLUME=/ClusterStorage/Volume1
 
 volumes() { ask -o json volume list; }
 coordinator() { volumes | member coordinator; }
-has_everywhere() { [ "$(volumes | grep -c '"state": "redirected"')" = 3 ]; }
 is_served_elsewhere() { [ -n "$(coordinator)" ] && [ "$(coordinator)" != "$1" ]; }
 written() { wc -l <"/q/held$1"; }
 has_written_more() { [ "$(written "$1")" -gt $(($2 + 20)) ]; }
@@ -35,9 +34,12 @@ let_go() {
 go_on() {
     await 180 "the volume is served by another node than $1" is_served_elsewhere "$1"
     for node in 2 3; do await 60 "the program on n$node goes on" has_written_more $node "$(written $node)"; done
-    say "served by $(coordinator); $(longest)"
+    for number in 2 3; do on $((5 - number)) python3 /shared.py locked "$VOLUME/held$number" || fail "n$number has lost its lock"; done
+    # Where the time went, in ms. What is left of the longest write is the time in which the nodes reclaim their files.
+    say "longest write $(longest) s; $(ask events Volume1 | grep -o 'is Online on.*' | tail -1)"
 }
-longest() { for node in 2 3; do awk -v n=$node '$2 > m {m = $2} END {printf "longest write on n%s so far %.2f s; ", n, m}' /q/held$node; done; }
+# Since the step began.
+longest() { cat /q/held2 /q/held3 | awk -v since="$begun" '$3 > since && $2 > most {most = $2} END {print most}'; }
 
 # A node that was out has the volume again, and not the disk.
 comes_back() {
@@ -76,6 +78,14 @@ moved() {
     back_to_n1
 }
 
+paused() {
+    begin "the node that serves it is paused and drained"
+    must node drain n1
+    go_on n1
+    must node resume n1
+    back_to_n1
+}
+
 killed() {
     begin "everything on the node that serves it is killed"
     signal -KILL n1
@@ -96,7 +106,7 @@ frozen() {
 
 cut_off() {
     begin "the node that serves it is cut off from the others, and not from the disk"
-    ip link set v1 down
+    cut_off_node n1
     go_on n1
     ip link set v1 up
     comes_back n1
@@ -149,18 +159,15 @@ application() {
     hold 2
 }
 
-mkdir -p /q /ClusterStorage
+mkdir -p /q
 mv /quorate /usr/bin/quorate
 commands >/q/page
 begin "the disk is made, with a path for each node"
 disk
-id=$(cat /sys/block/sda/device/wwid)
 mkdir -p /dev/disk/by-id
 ln -s /dev/sda "/dev/disk/by-id/wwn-0x${id#naa.}"
 modprobe -a nfsd nfs nfsv4
 nodes
-# All nodes are one machine here, and each has a folder of its own.
-for node in 1 2 3; do on $node mount -t tmpfs t /ClusterStorage; done
 form "${DELAY:-500}"
 # What happens to the nodes here would keep them out.
 must cluster set QuarantineThreshold=0
@@ -187,7 +194,10 @@ for node in 1 2 3; do on $node sh -c "echo from $node >$VOLUME/$node" || fail "n
 begin "two programs hold files there"
 hold 2 3
 back_to_n1
-for step in $(echo "${STEPS:-moved,killed,frozen,cut_off,lost_path,backup,application}" | tr , ' '); do $step; done
+for step in $(echo "${STEPS:-moved,paused,killed,frozen,cut_off,lost_path,backup,application}" | tr , ' '); do
+    begun=$(now)
+    $step
+done
 begin "all that the volume has taken is read on other nodes"
 let_go 2 3
 [ -z "$STEPS" ] || { say "$STEPS: ALL PASSED"; exit; }

@@ -29,15 +29,6 @@ serve() {
     echo 8 >/proc/fs/nfsd/threads
 }
 
-# Each node is another client, which the server knows by the name of its machine.
-mount_share() {
-    mkdir -p $SHARE
-    for node in 1 2 3; do
-        on $node unshare --uts sh -c "hostname n$node && mount -i -t nfs4 -o vers=4.2,addr=$SERVER,clientaddr=10.0.0.$node $SERVER:/ $SHARE" ||
-            fail "n$node cannot mount the share"
-    done
-}
-
 # race PLACE: all nodes replace the record again and again.
 race() {
     pids=
@@ -55,7 +46,8 @@ race() {
 share() {
     begin "the contract of places holds on a share"
     serve
-    mount_share
+    mkdir -p $SHARE
+    for number in 1 2 3; do mount_nfs $number $SERVER $SHARE; done
     on 1 mkdir $SHARE/tmp
     TMPDIR=$SHARE/tmp on 1 /places --test-threads=1 || fail "see above"
     begin "three mounts of one share"
@@ -158,7 +150,6 @@ mkdir -p /q
 mv /quorate /usr/bin/quorate
 begin "the disk is made, with a path for each node"
 disk
-id=$(cat /sys/block/sda/device/wwid)
 nodes
 for step in $(echo "${STEPS:-share,disk_alone,cluster}" | tr , ' '); do $step; done
 say "ALL PASSED"
