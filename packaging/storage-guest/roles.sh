@@ -72,15 +72,18 @@ database() {
     must group online Stock
     await 60 "clients find it by its name" sql -c "CREATE TABLE kept (number bigint)"
     rm -f /q/enough /q/committed? /q/ended?
-    for writer in $WRITERS; do load "$writer" & done
+    for writer in $WRITERS; do
+        : >"/q/committed$writer"
+        load "$writer" &
+    done
     more_is_committed
     survives Stock more_is_committed
     begin "every row is there that a client was told to be committed"
     touch /q/enough
     for writer in $WRITERS; do await 60 "client $writer ends" test -e "/q/ended$writer"; done
-    sort /q/committed? >/q/told
-    sql -c "SELECT number FROM kept" | sort >/q/there
-    lost=$(comm -23 /q/told /q/there | wc -l)
+    cat /q/committed? >/q/told
+    sql -c "SELECT number FROM kept" >/q/there
+    lost=$(awk 'FILENAME == "/q/there" {there[$0]; next} !($0 in there) {lost++} END {print lost + 0}' /q/there /q/told)
     say "$(wc -l </q/told) rows were committed, $(wc -l </q/there) are there, $lost are lost"
     [ -s /q/told ] && [ "$lost" = 0 ] || fail "rows are lost"
     must group delete Stock --force
@@ -106,15 +109,17 @@ volume_database() {
     must group depend Stock --add Volume1
     database /ClusterStorage/Volume1/stock
     must volume remove Volume1
+    must resource offline "Cluster Disk 1"
 }
 
 copies() { ls /q/copied* 2>/dev/null | wc -l; }
-# There and back, again and again. Each copy has to be whole.
+# There and back past the client's cache, again and again. Each copy has to be whole.
 copy() {
     number=0
     while [ ! -e /q/enough ]; do
         number=$((number + 1))
-        at_client sh -c "cp /q/file /mnt/file$number && sync /mnt/file$number && cmp /q/file /mnt/file$number && rm /mnt/file$number" >/q/said 2>&1 || break
+        copy=/mnt/file$number
+        at_client sh -c "cp /q/file $copy && sync $copy && dd if=$copy of=/q/back bs=1M iflag=direct && cmp /q/file /q/back && rm $copy" >/q/said 2>&1 || return
         echo >/q/copied$number
     done
     echo >/q/copying_ended
