@@ -79,7 +79,8 @@ ip link set "v${first#n}" up
 rejoins "$first"
 
 begin "with all nodes back, the reservation ends when the disk goes offline"
-await 30 "its owner knows" eval "ask resource log disk | tail -1 | grep -q 'new properties'"
+# Also that of a disk with a change that waits for its next start.
+must resource set disk MountOptions=nouuid,noatime
 must group offline DB
 [ "$(ask -o json disk list | member reserved_by)" = null ] || fail "it is still reserved"
 must group online DB

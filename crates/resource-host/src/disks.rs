@@ -14,7 +14,7 @@ use resource_types::{
     Call, Context, DiskOrder, Disks, Exit, Failure, FileSystemCheck, Identity, MountOrder, Process, ProcessCommand,
     Stream,
 };
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::path::Path;
 use std::rc::Rc;
 use std::time::Duration;
@@ -32,11 +32,13 @@ pub(crate) struct HostDisks {
     machine: Machine,
     /// The path by which it has its disk. Nothing is known of that of an earlier life.
     held: RefCell<Option<Disk>>,
+    /// As the order to end the attempt has said. Without such an order it is not known.
+    all_nodes_are_members: Rc<Cell<bool>>,
 }
 
 impl HostDisks {
-    pub(crate) fn new(lease: Rc<Lease>) -> HostDisks {
-        HostDisks { lease, machine: Machine::default(), held: RefCell::default() }
+    pub(crate) fn new(lease: Rc<Lease>, all_nodes_are_members: Rc<Cell<bool>>) -> HostDisks {
+        HostDisks { lease, machine: Machine::default(), held: RefCell::default(), all_nodes_are_members }
     }
 
     /// The path by which the disk is held, or on which its file systems are mounted, or else the one to use.
@@ -173,7 +175,7 @@ impl HostDisks {
         let paths = held.or_else(|| self.path(order)).into_iter().map(|disk| disk.name).collect();
         let reserved = match order.reservation {
             None => Reserved::Never,
-            Some(reservation) if reservation.stays => Reserved::Still,
+            Some(reservation) if reservation.node_was_missing && !self.all_nodes_are_members.get() => Reserved::Still,
             Some(_) => Reserved::Until(key(context)),
         };
         let answer = ask(context, &Order::LetGo { paths, reserved, folders: folders(order) }).await?;

@@ -152,6 +152,7 @@ struct Record {
     reporter: Rc<AttemptReporter>,
     over: Rc<Over>,
     in_maintenance: Rc<Cell<bool>>,
+    all_nodes_are_members: Rc<Cell<bool>>,
     library: Rc<AttemptLibrary>,
     changed: Rc<Changed>,
     controls: Controls,
@@ -332,11 +333,16 @@ impl Host {
             }
             Some(to_host::Message::Stop(stop)) => {
                 let resource = start_message::resource_id(&stop.resource).map_err(Misunderstood::Message)?;
-                self.handle_order(resource, Attempt(stop.attempt), Order::Stop);
+                self.handle_order(resource, Attempt(stop.attempt), Order::Stop, stop.all_nodes_are_members);
             }
             Some(to_host::Message::Terminate(terminate)) => {
                 let resource = start_message::resource_id(&terminate.resource).map_err(Misunderstood::Message)?;
-                self.handle_order(resource, Attempt(terminate.attempt), Order::Terminate);
+                self.handle_order(
+                    resource,
+                    Attempt(terminate.attempt),
+                    Order::Terminate,
+                    terminate.all_nodes_are_members,
+                );
             }
             Some(to_host::Message::Maintain(maintain)) => {
                 let resource = start_message::resource_id(&maintain.resource).map_err(Misunderstood::Message)?;
@@ -439,7 +445,7 @@ impl Host {
         let (sender, orders) = mpsc::unbounded_channel();
         let over = Rc::new(Over::default());
         let library = Rc::new(AttemptLibrary::new(Rc::clone(&self.libraries)));
-        let (in_maintenance, changed) = (Rc::default(), Rc::<Changed>::default());
+        let (in_maintenance, all_nodes_are_members, changed) = (Rc::default(), Rc::default(), Rc::<Changed>::default());
         let (controls, controls_asked) = Controls::of_type(&start.type_name);
         let checkpoints = Rc::new(Checkpoints::new(&std::mem::take(&mut start.checkpoints)));
         self.started += 1;
@@ -452,6 +458,7 @@ impl Host {
             reporter: Rc::clone(&reporter),
             over: Rc::clone(&over),
             in_maintenance: Rc::clone(&in_maintenance),
+            all_nodes_are_members: Rc::clone(&all_nodes_are_members),
             library: Rc::clone(&library),
             changed: Rc::clone(&changed),
             controls,
@@ -466,7 +473,8 @@ impl Host {
         }
         let processes = self.processes_of(&start);
         let receiver = self.receivers.remove(&start.resource);
-        let Equipment { context, processes, addresses, services } = self.equip(start, processes, &reporter);
+        let Equipment { context, processes, addresses, services } =
+            self.equip(start, processes, &reporter, all_nodes_are_members);
         let (terminations, order) = (Rc::clone(&self.terminations), self.started);
         let monitor = Monitor {
             context,
@@ -495,10 +503,11 @@ impl Host {
         }
     }
 
-    fn handle_order(&mut self, resource: ResourceId, attempt: Attempt, order: Order) {
+    fn handle_order(&mut self, resource: ResourceId, attempt: Attempt, order: Order, all_nodes_are_members: bool) {
         match self.records.get(&resource) {
             Some(record) if record.attempt == attempt && record.over.is_over() => record.reporter.repeat_last(),
             Some(record) if record.attempt == attempt => {
+                record.all_nodes_are_members.set(all_nodes_are_members);
                 // It may be over by the time it would be read; then its last report is under way.
                 let _ = record.orders.send(order);
             }

@@ -156,7 +156,7 @@ impl Terminations {
             addresses,
             services,
             probes: Rc::new(NetworkProbes),
-            disks: Rc::new(HostDisks::new(Rc::clone(&self.starter.lease))),
+            disks: Rc::new(HostDisks::new(Rc::clone(&self.starter.lease), Rc::default())),
             names: Rc::clone(&self.addresses.names) as _,
         };
         let context = Context::new(start, node, means, reporter);

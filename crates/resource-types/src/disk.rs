@@ -13,7 +13,7 @@ pub const VOLUME_MEMBERS: &str = "VolumeMembers";
 /// What a Physical Disk is told when it is there for the witness of the cluster: 1.
 pub const WITNESS_DISK: &str = "WitnessDisk";
 
-/// What a Physical Disk is told when a node was silent at its start, until all nodes are back: 1. That node may have had the disk, and may still write to it.
+/// What a Physical Disk is told when a node was silent at its start: 1. That node may have had the disk, and may still write to it.
 pub const NODE_IS_SILENT: &str = "NodeIsSilent";
 
 /// Asks the disk now whether it does what it should; one that does not has failed. Of the codes that WSFC leaves to programs.
@@ -61,8 +61,8 @@ pub struct MountOrder {
 pub struct Reservation {
     /// Also take it from a cluster or program that this one does not know.
     pub from_others: bool,
-    /// The disk stays reserved when it goes offline, because an earlier owner may still write.
-    pub stays: bool,
+    /// At its start. That node may have been the owner and may still write, so the disk stays reserved unless all nodes are back.
+    pub node_was_missing: bool,
 }
 
 /// When a file system is checked before it is mounted.

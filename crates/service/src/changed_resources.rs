@@ -6,8 +6,7 @@ use crate::event::Event;
 use ::api::keys::{self, Object};
 use cluster_state::State;
 use cluster_state::config::ResourceConfig;
-use model::{Attempt, ResourceId, ResourceState, Version, fold};
-use resource_types::PHYSICAL_DISK;
+use model::{Attempt, ResourceId, ResourceState, Version};
 use resource_types::ocf::{AgentName, RELOAD_ACTION};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -52,7 +51,8 @@ fn tell(api: &ClientApi, state: &State, told: Option<&Told>) -> Told {
         let is_as_before = before.is_some_and(|before| nothing_was_written || is_as_before(before, state, config));
         // One that has lost its last file is told so.
         let takes_any = || takes_changes(state, config) || before.is_some_and(|before| takes_changes(before, config));
-        if (!is_as_before && takes_any() || may_be_released(before, state, config))
+        if !is_as_before
+            && takes_any()
             && let Some(mut start) = state.start_of(*id)
         {
             // What is in the files the host has saved itself.
@@ -61,11 +61,6 @@ fn tell(api: &ClientApi, state: &State, told: Option<&Told>) -> Told {
         }
     }
     Told { state: state.clone(), online }
-}
-
-/// A disk is told when the last missing node is back: no earlier owner can write to it any more (leases 25).
-fn may_be_released(before: Option<&State>, now: &State, config: &ResourceConfig) -> bool {
-    fold::equals(&config.type_name, PHYSICAL_DISK) && before.is_none_or(State::misses_a_node) && !now.misses_a_node()
 }
 
 /// Whether there is anything that its host can take while it is online.

@@ -9,6 +9,7 @@ use crate::older_host;
 use crate::peers::Peers;
 use crate::resource_log::ResourceLogs;
 use bytes::Bytes;
+use cluster_state::State;
 use host_proto::host as wire;
 use host_proto::start_to_wire;
 use model::{BootTime, Incarnation, NodeId, ResourceId, Win32Code};
@@ -318,7 +319,8 @@ impl Host {
         });
     }
 
-    pub fn send(&self, command: HostCommand) {
+    pub fn send(&self, command: HostCommand, state: &State) {
+        let all_nodes_are_members = !state.misses_a_node();
         self.say(match command {
             HostCommand::Start(mut spec) => {
                 if self.is_older {
@@ -327,10 +329,10 @@ impl Host {
                 ToHost::Start(start_to_wire(&spec))
             }
             HostCommand::Stop { resource, attempt } => {
-                ToHost::Stop(wire::Stop { resource: id(resource), attempt: attempt.0 })
+                ToHost::Stop(wire::Stop { resource: id(resource), attempt: attempt.0, all_nodes_are_members })
             }
             HostCommand::Terminate { resource, attempt } => {
-                ToHost::Terminate(wire::Terminate { resource: id(resource), attempt: attempt.0 })
+                ToHost::Terminate(wire::Terminate { resource: id(resource), attempt: attempt.0, all_nodes_are_members })
             }
             HostCommand::Maintain { resource, attempt, on } => {
                 ToHost::Maintain(wire::Maintain { resource: id(resource), attempt: attempt.0, on })

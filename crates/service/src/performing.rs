@@ -75,7 +75,7 @@ impl Shell for EventLoop {
     }
 
     fn order_host(&mut self, command: HostCommand) {
-        self.host.send(command);
+        self.host.send(command, self.node.state());
     }
 
     fn tell_watchers(&mut self, notifications: Vec<Notification>, batches: Vec<(u64, CommittedBatch)>, untold: bool) {

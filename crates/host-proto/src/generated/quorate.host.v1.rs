@@ -183,6 +183,9 @@ pub struct Stop {
     pub resource: ::prost::bytes::Bytes,
     #[prost(uint64, tag = "2")]
     pub attempt: u64,
+    /// No node is missing, so no earlier owner of a disk can still write to it (leases 25).
+    #[prost(bool, tag = "3")]
+    pub all_nodes_are_members: bool,
 }
 /// End it at once. Answered by Gone; an attempt that is over gets its last report again.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -191,6 +194,9 @@ pub struct Terminate {
     pub resource: ::prost::bytes::Bytes,
     #[prost(uint64, tag = "2")]
     pub attempt: u64,
+    /// As in Stop.
+    #[prost(bool, tag = "3")]
+    pub all_nodes_are_members: bool,
 }
 /// Keep the attempt even when its health checks fail, and tell only that they do; or let them count again. What is over, or was
 /// never started, is left as it is.

@@ -20,7 +20,7 @@ fn is_root() -> bool {
 async fn failure(host: &mut Host, start: Start) -> String {
     let number = start.resource[0];
     host.ask_start(start).await;
-    let report = host.report(number).await;
+    let report = host.outcome(number).await;
     match status(&report) {
         "failed" => assert_eq!(status(&host.report(number).await), "gone"),
         other => assert_eq!(other, "failed, gone"),

@@ -79,12 +79,10 @@ fn group_bytes(number: u8) -> bytes::Bytes {
 #[tokio::test(flavor = "current_thread")]
 async fn at_the_end_of_the_lease_the_host_lets_go_by_itself() {
     let node = Node::new();
-    let mut host = Host::start_without_lease(&node, false).await;
-    let first = host.lease_ms(300);
+    let mut host = Host::start(&node).await;
     host.bring_online(shell(&node, 1, 1, STUBBORN)).await;
     let pids = stubborn_pids(&node);
-    eventually("the first lease is half over", || resource_host::boot_now() > first.minus_ns(150_000_000));
-    let until = host.lease_ms(400);
+    let until = host.renew_for_the_last_time().await;
     let (signed, _) = node.released();
     let now = resource_host::boot_now();
     assert!(now >= until, "a renewal prolongs the lease");
@@ -145,10 +143,10 @@ async fn finish_stops_in_the_opposite_order_of_starting() {
 async fn the_guard_acts_for_a_frozen_host_at_the_end_of_the_lease() {
     for without_cgroups in [false, true] {
         let node = Node::new();
-        let mut host = Host::start_without_lease(&node, without_cgroups).await;
-        let until = host.lease_ms(1_000);
+        let mut host = Host::start_in(&node, without_cgroups).await;
         host.bring_online(shell(&node, 1, 1, STUBBORN)).await;
         let pids = stubborn_pids(&node);
+        let until = host.renew_for_the_last_time().await;
         signal(host.pid(), Signal::STOP);
         eventually("everything is gone", || pids.map(runs) == [false; 3]);
         let now = resource_host::boot_now();
@@ -211,14 +209,14 @@ async fn a_lease_that_was_cut_short_ends_early_also_for_a_host_that_is_frozen() 
         let pids = stubborn_pids(&node);
         host.lease_ms(3_000_000);
         host.cut_lease(resource_host::boot_now().plus_ms(60_000)).await;
-        host.cut_lease(resource_host::boot_now().plus_ms(500)).await;
         let cut = Instant::now();
+        host.cut_lease(resource_host::boot_now().plus_ms(1_000)).await;
         assert_eq!(pids.map(runs), [true; 3]);
         if frozen {
             signal(host.pid(), Signal::STOP);
         }
         eventually("everything is gone", || pids.map(runs) == [false; 3]);
-        assert!((300..2_000).contains(&cut.elapsed().as_millis()), "{:?}", cut.elapsed());
+        assert!((990..2_500).contains(&cut.elapsed().as_millis()), "{:?}", cut.elapsed());
         if !frozen {
             assert_eq!(host.last_word().await.released.cause, ReleaseCause::LeaseEnded);
         }

@@ -67,11 +67,11 @@ async fn what_a_killed_subreaper_leaves_is_ended() {
 #[tokio::test(flavor = "current_thread")]
 async fn the_guard_ends_what_hides_at_the_end_of_the_lease() {
     let node = Node::new();
-    let mut host = Host::start_without_lease(&node, true).await;
-    host.lease_ms(2_000);
+    let mut host = Host::start_in(&node, true).await;
     host.bring_online(shell(&node, 1, 1, NAMELESS)).await;
     let pids = family(&node);
     signal(node.busy_subreaper(), Signal::STOP);
+    host.renew_for_the_last_time().await;
     signal(host.pid(), Signal::STOP);
     eventually("everything is gone", || pids.map(runs) == [false; 3]);
     host.expect_exit(false);

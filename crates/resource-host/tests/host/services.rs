@@ -123,9 +123,10 @@ async fn a_service_ends_with_the_lease_also_when_host_or_bus_do_nothing() {
         let node = Node::new();
         let systemd = systemd(&node);
         let mut host = Host::start_beside_systemd(&node, &systemd.address).await;
-        let until = host.lease_ms(3_000);
+        host.lease_ms(3_600_000);
         host.bring_online(generic_service(1)).await;
         let pids = pids(&node);
+        let until = host.renew_for_the_last_time().await;
         signal(if frozen == "host" { host.pid() } else { systemd.bus_process() }, Signal::STOP);
         eventually("everything is gone", || pids.map(runs) == [false; 2]);
         let now = resource_host::boot_now();

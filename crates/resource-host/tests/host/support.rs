@@ -382,6 +382,12 @@ impl Host {
         until
     }
 
+    /// Cuts the long lease, under which a start may take any time, and renews it once more. Answers when it ends.
+    pub async fn renew_for_the_last_time(&mut self) -> BootTime {
+        self.cut_lease(resource_host::boot_now().plus_ms(1_000)).await;
+        self.lease_ms(1_300)
+    }
+
     /// Ends when the host has taken this earlier end.
     pub async fn cut_lease(&mut self, until: BootTime) {
         self.say(to_host::Message::CutLease(CutLease { until_ns: until.0 })).await;
@@ -400,12 +406,12 @@ impl Host {
 
     pub async fn ask_stop(&mut self, number: u8, attempt: u64) {
         let resource = Bytes::copy_from_slice(&resource(number).0.0);
-        self.say(to_host::Message::Stop(Stop { resource, attempt })).await;
+        self.say(to_host::Message::Stop(Stop { resource, attempt, all_nodes_are_members: true })).await;
     }
 
     pub async fn ask_terminate(&mut self, number: u8, attempt: u64) {
         let resource = Bytes::copy_from_slice(&resource(number).0.0);
-        self.say(to_host::Message::Terminate(Terminate { resource, attempt })).await;
+        self.say(to_host::Message::Terminate(Terminate { resource, attempt, all_nodes_are_members: true })).await;
     }
 
     pub async fn ask_maintain(&mut self, number: u8, attempt: u64, on: bool) {
@@ -449,6 +455,16 @@ impl Host {
                 return self.reports.remove(found);
             }
             assert!(self.receive().await, "the host went away");
+        }
+    }
+
+    /// The next report that is no progress. A program that says something while it starts may be heard before its end, or with it.
+    pub async fn outcome(&mut self, number: u8) -> ResourceReport {
+        loop {
+            let report = self.report(number).await;
+            if status(&report) != "progress" {
+                return report;
+            }
         }
     }
 

@@ -7,13 +7,13 @@
 //! is there for the witness, which every node writes to it: it is neither reserved nor mounted (docs/decisions/0015-witness.md).
 
 use crate::built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass};
-use crate::disk::{CHECK_DISK, NODE_IS_SILENT, SHARED_VOLUME, VOLUME_MEMBERS, WITNESS_DISK, volume_place};
+use crate::disk::{CHECK_DISK, NODE_IS_SILENT, SHARED_VOLUME, WITNESS_DISK, volume_place};
 use crate::disk::{DiskOrder, MountOrder, Reservation};
 use crate::file_system::{self, MOUNT_OPTIONS, RUN_CHECK};
 use crate::shared_volume::Served;
 use crate::{Call, Context, Failure, ResourceType};
 use model::property::row::{SWITCH, dword, list, text};
-use model::{SET_BACKUP_MODE, Value, Win32Code};
+use model::{SET_BACKUP_MODE, Win32Code};
 
 pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
@@ -87,7 +87,7 @@ fn read_order(context: &Context) -> Result<DiskOrder, Failure> {
             check: file_system::check(start),
             reservation: (!is_of_witness && start.dword(USE_RESERVATIONS, 1) != 0).then(|| Reservation {
                 from_others: start.dword("TakeFromOthers", 0) == 1,
-                stays: start.dword(NODE_IS_SILENT, 0) == 1,
+                node_was_missing: start.dword(NODE_IS_SILENT, 0) == 1,
             }),
             // The cluster keeps its group when quorum is forced, and not its own id.
             witness_of: is_of_witness.then(|| start.group.to_string()),
@@ -99,13 +99,6 @@ fn read_order(context: &Context) -> Result<DiskOrder, Failure> {
 fn volume_mount(context: &Context) -> MountOrder {
     let folder = volume_place(&context.node.state_dir, context.start.resource).join("disk");
     MountOrder { partition: None, folder: folder.to_string_lossy().into_owned() }
-}
-
-/// Any other change waits for the next start, because the disk is given up by its properties too.
-fn only_nodes_are_back(before: &[(String, Value)], now: &[(String, Value)]) -> bool {
-    let misses_one = |properties: &[(String, Value)]| properties.iter().any(|(name, _)| name == NODE_IS_SILENT);
-    let is_of_disk = |(name, _): &&(String, Value)| name != NODE_IS_SILENT && name != VOLUME_MEMBERS;
-    misses_one(before) && !misses_one(now) && before.iter().filter(is_of_disk).eq(now.iter().filter(is_of_disk))
 }
 
 impl PhysicalDisk {
@@ -158,10 +151,6 @@ impl ResourceType for PhysicalDisk {
         Box::pin(async { self.served = None })
     }
 
-    fn takes(&self, context: &Context, properties: &[(String, Value)]) -> bool {
-        only_nodes_are_back(&context.start.properties, properties)
-    }
-
     fn failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
         let served = self.served.as_mut()?;
         Some(Box::pin(served.failure(context)))
@@ -179,19 +168,5 @@ impl ResourceType for PhysicalDisk {
 
     fn looks_closer(&self) -> bool {
         true
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_online_disk_takes_no_change_but_the_return_of_all_nodes() {
-        let set = |name: &str, value: &str| (name.to_owned(), Value::Sz(value.to_owned()));
-        let before = [set(DISK_ID, "a"), set(NODE_IS_SILENT, "1"), set(VOLUME_MEMBERS, "n2")];
-        assert!(only_nodes_are_back(&before, &[set(DISK_ID, "a"), set(VOLUME_MEMBERS, "n1 n2")]));
-        assert!(!only_nodes_are_back(&before, &[set(DISK_ID, "b")]));
-        assert!(!only_nodes_are_back(&before, &before[..2]));
     }
 }
