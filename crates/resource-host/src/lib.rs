@@ -55,6 +55,7 @@ mod reporter;
 mod served_address;
 mod services;
 mod shared_programs;
+mod slow;
 mod start_message;
 mod subreaper;
 mod subreaper_link;

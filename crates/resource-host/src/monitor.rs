@@ -10,6 +10,7 @@ use crate::process::AttemptProcesses;
 use crate::receivers::Receiver;
 use crate::reporter::{AttemptReporter, Status, progress_interval};
 use crate::services::AttemptServices;
+use crate::slow::say_if_slow;
 use crate::terminations::{PAUSE_MAX, PAUSE_MIN, Terminations};
 use crate::write_out::write_out;
 use model::Win32Code;
@@ -496,12 +497,8 @@ impl Monitor {
         self.library.end(self.context.start.call_limit()).await;
         self.addresses.end().await;
         self.services.end().await;
-        let mut ending = pin!(self.processes.end());
-        if timeout(UNKILLABLE, &mut ending).await.is_err() {
-            let text = "a process of it cannot be killed, as when a disk or a mount hangs; no node starts the resource until it has ended";
-            self.reporter.log(Stream::Host, text);
-            ending.await;
-        }
+        let why = "a process of it cannot be killed, as when a disk or a mount hangs; no node starts the resource until it has ended";
+        say_if_slow(&self.context, UNKILLABLE, why, self.processes.end()).await;
     }
 }
 

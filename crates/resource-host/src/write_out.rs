@@ -1,12 +1,12 @@
 //! What has ended on this node may start on another one, and read its files on a shared volume. So they have to be there first.
 
+use crate::slow::say_if_slow;
 use resource_types::{Context, NETWORK_NAME, ResourceClass, Stream, volume_places};
 use std::io;
-use std::pin::pin;
 use std::time::Duration;
 use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 /// A volume that has not answered by then may have no coordinator.
 const SILENT: Duration = Duration::from_secs(1);
@@ -22,17 +22,9 @@ pub(crate) async fn write_out(context: &Context) {
     if !may_have_written(&context.start.type_name) || !volume_places(&context.node.state_dir).exists() {
         return;
     }
-    let say = |what: &str| context.log(Stream::Host, what);
-    let mut writing = pin!(write());
-    let written = match timeout(SLOW, &mut writing).await {
-        Ok(written) => written,
-        Err(_) => {
-            say("what was written to a shared volume is not there yet: quorate volume list");
-            writing.await
-        }
-    };
-    if let Err(error) = written {
-        say(&format!("what was written to a shared volume may be lost: {error}"));
+    let why = "what was written to a shared volume is not there yet: quorate volume list";
+    if let Err(error) = say_if_slow(context, SLOW, why, write()).await {
+        context.log(Stream::Host, &format!("what was written to a shared volume may be lost: {error}"));
     }
 }
 
