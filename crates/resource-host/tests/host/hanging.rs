@@ -55,6 +55,30 @@ fn users_of(path: &str) -> Vec<Start> {
     users
 }
 
+/// It finds a QEMU, which does nothing.
+async fn host_with_qemu(node: &Node) -> Host {
+    write_script(&node.file(&format!("qemu-system-{}", std::env::consts::ARCH)), "#!/bin/sh\n");
+    let programs = format!("{}:{}", node.path().display(), std::env::var("PATH").unwrap());
+    let host = Host::start_with(node, "PATH", &programs).await;
+    host.lease_ms(3_600_000);
+    host
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn a_path_that_is_missing_is_not_taken_for_one_that_hangs() {
+    let node = Node::new();
+    let mut host = host_with_qemu(&node).await;
+    let path = node.file("missing").display().to_string();
+    for user in users_of(&path) {
+        let (number, is_agent) = (user.resource[0], user.type_name.starts_with("ocf:"));
+        host.ask_start(user).await;
+        let report = host.outcome(number).await;
+        assert!(status(&report).starts_with("failed") && !report.message.contains("does not answer"), "{report:?}");
+        // An agent has its own words, if it is installed.
+        assert!(is_agent || report.message.contains(&path), "{report:?}");
+    }
+}
+
 #[tokio::test(flavor = "current_thread")]
 async fn only_what_needs_a_mount_that_hangs_waits_for_it() {
     let node = Node::new();
@@ -62,10 +86,7 @@ async fn only_what_needs_a_mount_that_hangs_waits_for_it() {
         Ok(hanging) => hanging,
         Err(error) => return eprintln!("skipped: no file system can be mounted: {error}"),
     };
-    write_script(&node.file(&format!("qemu-system-{}", std::env::consts::ARCH)), "#!/bin/sh\n");
-    let programs = format!("{}:{}", node.path().display(), std::env::var("PATH").unwrap());
-    let mut host = Host::start_with(&node, "PATH", &programs).await;
-    host.lease_ms(3_600_000);
+    let mut host = host_with_qemu(&node).await;
     let path = hanging.folder.join("data").display().to_string();
     let users = users_of(&path);
     for user in users.clone() {

@@ -12,7 +12,7 @@ use crate::last_words::LastWords;
 use crate::process::{Exit, Identity, LineReceiver, ProcessCommand, Signal, Stream};
 use crate::{Call, Context, Failure, ResourceType};
 use model::{Value, Win32Code, limit};
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -24,6 +24,8 @@ const GROUP_PATIENCE: Duration = Duration::from_secs(2);
 #[derive(Default)]
 pub(crate) struct OcfAgent {
     thorough: Thorough,
+    /// Of its data, where that says which programs the agent needs.
+    version: OnceCell<String>,
 }
 
 /// What is known of the agent's thorough check since the start.
@@ -130,7 +132,7 @@ impl OcfAgent {
         let environment = [
             context.environment(),
             agent_variables(&agent, &instance),
-            parameters(context, &agent, told.limit).await.map_err(timed_out)?,
+            parameters(context, &agent, &self.version, told.limit).await.map_err(timed_out)?,
             action_variables(action.word(), &told),
         ];
         let (said, given) = (LastWords::default(), Rc::<RefCell<Option<String>>>::default());
@@ -142,13 +144,14 @@ impl OcfAgent {
             receive_line: said.listen(remember_reason(context.log_lines(), Rc::clone(&given))),
             identity: Identity::default(),
         };
-        let mut process = context.start_process(command).await?;
-        // The others the host limits itself.
-        let is_limited = matches!(action, Action::ValidateAll | Action::Probe | Action::Monitor(_));
-        let exit = if is_limited { process.exited_within(told.limit).await } else { Some(process.exited().await) };
-        let Some(exit) = exit else {
-            let message = format!("`{}` did not return within {} ms", action.word(), told.limit.as_millis());
-            return Err(timed_out(message));
+        let (mut process, exit) = if matches!(action, Action::ValidateAll | Action::Probe | Action::Monitor(_)) {
+            let late = || timed_out(format!("`{}` did not return within {} ms", action.word(), told.limit.as_millis()));
+            context.run_process(command, told.limit).await.ok_or_else(late)??
+        } else {
+            // The host limits these itself.
+            let mut process = context.start_process(command).await?;
+            let exit = process.exited().await;
+            (process, exit)
         };
         process.output_received().await;
         if exit.success() && action == Action::Start {

@@ -6,6 +6,7 @@ use crate::context::Context;
 use crate::environment::text;
 use crate::user_path::{Trouble, UserPath};
 use model::fold;
+use std::cell::OnceCell;
 use std::time::Duration;
 
 /// What an agent is told of one call.
@@ -43,20 +44,25 @@ pub fn action_variables(action: &str, told: &ActionVariables) -> Vec<(String, St
     own.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
 }
 
-/// The agent's parameters among the private properties of a resource. `limit`: for a look at its files.
+/// The agent's parameters among the private properties of a resource. Its [`version_file`] is read into `version` once, within `limit`.
 pub(super) async fn parameters(
     context: &Context,
     agent: &AgentName,
+    version: &OnceCell<String>,
     limit: Duration,
 ) -> Result<Vec<(String, String)>, String> {
     let of_agent = context.start.properties.iter().filter(|(name, _)| is_parameter(name));
     let set = of_agent.map(|(name, value)| (name.clone(), text(value))).filter(|(_, value)| !value.contains('\0'));
     let set: Vec<(String, String)> = set.collect();
-    let Some(file) = version_file(agent, &set) else { return Ok(parameter_variables(set, None)) };
-    match UserPath::new(context, file, limit).run("cat", &[]).await {
-        Err(Trouble::Hangs(why)) => Err(why),
-        version => Ok(parameter_variables(set, version.ok().as_deref())),
+    if let Some(file) = version_file(agent, &set).filter(|_| version.get().is_none()) {
+        match UserPath::new(context, file, limit).run("cat", &[]).await {
+            Ok(read) => drop(version.set(read)),
+            // The agent says what is missing.
+            Err(Trouble::Refused(_)) => {}
+            Err(Trouble::Hangs(why)) => return Err(why),
+        }
     }
+    Ok(parameter_variables(set, version.get().map(String::as_str)))
 }
 
 /// With what the agent needs on this system and was not given. `version`: what its [`version_file`] says.
