@@ -56,12 +56,39 @@ add_node() {
     must node add "n$1" --address "10.0.0.$1" --code "$code" ${2:+"$2"}
 }
 
+# refused WORDS COMMAND...: it says so, and nothing happens to the disk, not even for a moment.
+refused() {
+    words=$1
+    shift
+    before=$(ask events "Cluster Disk 1" | grep "Cluster Disk 1") || fail "the disk has no events"
+    quorate --cluster /q/n1/quorate.sock "$@" >/q/answer 2>&1 && fail "quorate $* is not refused"
+    grep -e "$words" /q/answer || fail "quorate $*: $(cat /q/answer)"
+    [ "$(ask events "Cluster Disk 1" | grep "Cluster Disk 1")" = "$before" ] || fail "quorate $* has changed something: $(ask events "Cluster Disk 1")"
+}
+
+bad_input() {
+    begin "what is refused leaves the disk in Available Storage as it is, offline or online"
+    refused "no file system" volume add "$id"
+    mkfs.xfs -q /dev/sda
+    refused "a file system (xfs)" quorum set --disk "$id"
+    refused "Other" volume add "$id" --name Other
+    must disk add "$id"
+    refused "a/b" volume add "$id" --name a/b
+    refused "Other" disk add "$id" --group Other --name Other
+    must resource offline "Cluster Disk 1"
+    begin "a group takes all available disks, also those in Available Storage"
+    must disk add --all-available --group Other
+    [ "$(ask -o json resource show "Cluster Disk 1" | member group)" = Other ] || fail "the disk is not in the group"
+    must resource offline "Cluster Disk 1"
+    must resource move-to-group "Cluster Disk 1" "Available Storage"
+    erase
+}
+
 partitions() {
     begin "a role takes the disk, which has ext4 and Btrfs on two partitions, and moves"
     printf '%s\n' n p 1 2048 +100M n p 2 262144 '' w | fdisk /dev/sda >/dev/null 2>&1
-    mkfs.ext4 -q /dev/sda1 && mkfs.btrfs -q /dev/sda2 >/dev/null || fail "no file systems can be made"
-    ask disk add "$id" --group Other --name Other && fail "two resources have one name"
-    [ "$(ask -o json resource show "Cluster Disk 1" | member group)" = "Available Storage" ] || fail "what was refused has moved the disk"
+    mkfs.ext4 -q /dev/sda1 && mkfs.btrfs -q -f /dev/sda2 >/dev/null || fail "no file systems can be made"
+    refused "2 file systems" volume add "$id"
     role_with_disk
     is "Cluster Disk 1" Offline && fail "the disk has two resources"
     ask role create application Second --command true --disk "$id" --mount /srv/second --offline && fail "two roles have one disk"
@@ -173,5 +200,5 @@ disk
 modprobe -a btrfs nfsd nfs nfsv4 sch_netem
 nodes
 join
-for step in $(echo "${STEPS:-partitions,torn,stuck,unkillable,gone,paused,name_server}" | tr , ' '); do $step; done
+for step in $(echo "${STEPS:-bad_input,partitions,torn,stuck,unkillable,gone,paused,name_server}" | tr , ' '); do $step; done
 say "ALL PASSED"

@@ -5,7 +5,7 @@ use crate::{Client, Object, PropertyChange, PropertyScope, ResourceView};
 use model::{Refusal, ResourceState, Value, Win32Code, group_type};
 use proto::client::{Disk, DisksReply, DisksRequest};
 use proto::command::Command;
-use proto::command::types::ResourceCommand;
+use proto::command::types::{ResourceCommand, Transaction};
 
 pub(crate) const DISK: &str = "Physical Disk";
 /// As WSFC calls them.
@@ -24,6 +24,16 @@ pub struct NewDisk {
     pub mounts: Vec<String>,
     /// It takes no reservations, and is wanted all the same.
     pub without_reservations: bool,
+}
+
+/// What a disk of Available Storage is to become.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum DiskPurpose<'a> {
+    /// `name`: `None` for the next `Volume1`.
+    Volume {
+        name: Option<&'a str>,
+    },
+    Witness,
 }
 
 impl NewDisk {
@@ -75,12 +85,38 @@ impl Client {
             let group = self.group(&group).await?.id;
             steps.extend((group != disk.group_id).then(|| into_group(disk, group)));
         }
+        self.check_while_offline(&steps).await?;
         self.take_disk_offline(disk).await?;
         let assigned = self.execute_together(steps, None).await;
         if assigned.is_err() && disk.state() == ResourceState::Online {
             self.online_resource(&disk.id).await?;
         }
-        assigned.map(drop)
+        assigned.map(drop).map_err(Refusal::without_step)
+    }
+
+    /// Refuses what would be refused also when the disk is offline, so that it is not taken offline in vain.
+    async fn check_while_offline(&self, steps: &[Command]) -> Result<(), Refusal> {
+        match self.check(&Command::Transaction(Transaction { steps: steps.to_vec(), seen: None })).await {
+            Err(refusal) if refusal.code != Win32Code::ERROR_RESOURCE_ONLINE => Err(refusal.without_step()),
+            _ => Ok(()),
+        }
+    }
+
+    /// Whether the disk can be used so, as far as that is known without touching it. It need not be a resource yet.
+    pub async fn check_disk(&self, seen: &DisksReply, disk: &Disk, purpose: DiskPurpose<'_>) -> Result<(), Refusal> {
+        let name = if disk.resource.is_empty() { &disk.id } else { &disk.resource };
+        match purpose {
+            DiskPurpose::Volume { name: volume } => self.check_can_be_shared(name, disk, volume).await,
+            DiskPurpose::Witness => self.check_can_be_witness(name, disk, seen).await,
+        }
+    }
+
+    /// The same for a resource.
+    pub async fn check_disk_of(&self, resource: &ResourceView, purpose: DiskPurpose<'_>) -> Result<(), Refusal> {
+        let seen = self.disks().await?;
+        let unseen = Disk { resource: resource.name.clone(), ..Disk::default() };
+        let disk = seen.disks.iter().find(|disk| disk.resource == resource.name).unwrap_or(&unseen);
+        self.check_disk(&seen, disk, purpose).await
     }
 
     /// The id of the group of disks that no role uses.

@@ -61,7 +61,7 @@ pub use checkpoint::{Checkpoint, SavedFile};
 pub use cluster::Object;
 pub use configuration::DoneTogether;
 pub use connection::Client;
-pub use disk::{NewDisk, find_disk};
+pub use disk::{DiskPurpose, NewDisk, find_disk};
 pub use drbd::CurrentCopy;
 pub use endpoint::Endpoint;
 pub use group_set::Domains;

@@ -1,11 +1,11 @@
 //! The cluster's witness.
 
-use crate::disk::DISK;
+use crate::disk::{DISK, DiskPurpose};
 use crate::standing::Standing;
 use crate::volume::{check_available, into_group};
 use crate::{Client, ResourceView};
 use model::{Refusal, Win32Code, group_type};
-use proto::client::WitnessView;
+use proto::client::{Disk, DisksReply, WitnessView};
 use proto::command::Command;
 use proto::command::types::ClusterCommand;
 use std::time::Duration;
@@ -85,7 +85,7 @@ impl Client {
             self.set_witness(&disk.id).await?;
         } else {
             check_available(&disk, &group, "the witness")?;
-            self.check_can_be_witness(&disk).await?;
+            self.check_disk_of(&disk, DiskPurpose::Witness).await?;
             if let Err(refusal) = self.begin_disk_witness(&disk).await {
                 // As it was. If it does not come online there any more, the disk says so itself.
                 drop(self.change_offline(&disk, vec![into_group(&disk, group.id)]).await);
@@ -111,21 +111,20 @@ impl Client {
     }
 
     /// What the nodes say of it before anything is changed. The disk itself is asked when it comes online.
-    async fn check_can_be_witness(&self, disk: &ResourceView) -> Result<(), Refusal> {
-        let (seen, nodes) = (self.disks().await?, self.nodes().await?);
-        let known = seen.disks.into_iter().find(|known| known.resource == disk.name).unwrap_or_default();
-        let sees = |node: &str| known.paths.iter().any(|path| path.node == node);
+    pub(crate) async fn check_can_be_witness(&self, name: &str, disk: &Disk, seen: &DisksReply) -> Result<(), Refusal> {
+        let nodes = self.nodes().await?;
+        let sees = |node: &str| disk.paths.iter().any(|path| path.node == node);
         let is_asked = |node: &str| seen.missing.iter().all(|missing| missing.node != node);
         let blind = nodes.iter().map(|node| node.name.as_str()).filter(|node| is_asked(node) && !sees(node));
         let blind = blind.collect::<Vec<_>>().join(", ");
         let refuse = |code, why: String| {
-            let message = format!("{} cannot be the witness: {why}", disk.name);
+            let message = format!("{name} cannot be the witness: {why}");
             Err(Refusal::new(code, message).next("quorate disk list"))
         };
         if !blind.is_empty() {
             return refuse(Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED, format!("{blind} does not see it"));
         }
-        match known.file_systems.first() {
+        match disk.file_systems.first() {
             None => Ok(()),
             Some(found) => {
                 let why = format!("it has a file system ({}) on it, and nothing is overwritten", found.kind);

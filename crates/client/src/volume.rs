@@ -1,12 +1,12 @@
 //! Shared volumes: disks that every node has at the same path.
 
-use crate::disk::DISK;
+use crate::disk::{DISK, DiskPurpose};
 use crate::request::new_guid;
 use crate::{Client, GroupView, PropertyChange, PropertyScope, ResourceView};
 use model::{BackupMode, SET_BACKUP_MODE};
 use model::{GroupId, NodeId, Refusal, ResourceState, Win32Code, group_type, shell_word};
 use proto::answer::Reply;
-use proto::client::{ControlResourceRequest, Volume, VolumesReply, VolumesRequest};
+use proto::client::{ControlResourceRequest, Disk, Volume, VolumesReply, VolumesRequest};
 use proto::command::Command;
 use proto::command::types::{GroupCommand, ResourceCommand};
 use std::time::Duration;
@@ -43,6 +43,7 @@ impl Client {
     pub async fn share_disk(&self, disk: &str, name: Option<&str>) -> Result<String, Refusal> {
         let disk = self.resource(disk).await?;
         check_available(&disk, &self.group(&disk.group_id).await?, "shared")?;
+        self.check_disk_of(&disk, DiskPurpose::Volume { name }).await?;
         let name = match name {
             Some(name) => name.to_owned(),
             None => self.free_volume_name().await?,
@@ -61,6 +62,37 @@ impl Client {
         ];
         self.change_offline(&disk, steps).await?;
         Ok(name)
+    }
+
+    /// `volume`: the name that it is to have.
+    pub(crate) async fn check_can_be_shared(
+        &self,
+        name: &str,
+        disk: &Disk,
+        volume: Option<&str>,
+    ) -> Result<(), Refusal> {
+        if let Some(volume) = volume {
+            let (id, group_type, owner) =
+                (GroupId(new_guid()), group_type::SHARED_VOLUME, NodeId(self.status().await?.node_id));
+            self.check(&Command::Group(GroupCommand::Create { id, name: volume.to_owned(), group_type, owner }))
+                .await?;
+        }
+        let list = || "quorate disk list".to_owned();
+        let (code, why, next) = match (disk.paths.first(), disk.file_systems.len()) {
+            (None, _) => (Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED, "no node sees it".to_owned(), list()),
+            _ if disk.takes_reservations == Some(false) => {
+                (Win32Code::ERROR_NOT_SUPPORTED, "it takes no reservations".to_owned(), list())
+            }
+            (Some(path), 0) => {
+                let why = format!("it has no file system; make one on {}", path.node);
+                (Win32Code::ERROR_INVALID_STATE, why, format!("mkfs.xfs /dev/{}", path.device))
+            }
+            (_, 1) => return Ok(()),
+            (_, several) => {
+                (Win32Code::ERROR_NOT_SUPPORTED, format!("it has {several} file systems, and a volume has one"), list())
+            }
+        };
+        Err(Refusal::new(code, format!("{name} cannot be a shared volume: {why}")).next(next))
     }
 
     /// Makes an ordinary disk of it again, in Available Storage. Refused with 5947 while a program has something open there.
@@ -126,7 +158,8 @@ impl Client {
         Ok(())
     }
 
-    pub(crate) async fn take_disk_offline(&self, disk: &ResourceView) -> Result<(), Refusal> {
+    /// Ends when it is offline.
+    pub async fn take_disk_offline(&self, disk: &ResourceView) -> Result<(), Refusal> {
         if self.offline_resource(&disk.id).await? == Reply::Pending {
             let is_offline = |now: &ResourceView| now.state() == ResourceState::Offline;
             self.wait_for_resource(&disk.id, is_offline, CHANGE_LIMIT).await?;
@@ -147,7 +180,7 @@ impl Client {
                 return Err(Refusal::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, message).next(next));
             }
         }
-        changed.map(|_| ())
+        changed.map(drop).map_err(Refusal::without_step)
     }
 
     async fn free_volume_name(&self) -> Result<String, Refusal> {

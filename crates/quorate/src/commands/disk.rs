@@ -6,8 +6,8 @@ use crate::failure::Failure;
 use crate::view::{DiskView, ResourceView};
 use crate::wait::{self, ResourceGoal};
 use crate::{render, shell};
-use client::{Disk, DisksReply, Refusal, Reply, find_disk};
-use model::{Win32Code, group_type};
+use client::{Disk, DiskPurpose, DisksReply, Refusal, Reply, find_disk};
+use model::{ResourceState, Win32Code, group_type};
 use resource_types::PHYSICAL_DISK;
 
 pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
@@ -31,23 +31,67 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     }
 }
 
-/// The name of the resource of a disk that is to become a shared volume or the witness. One that no group uses is online in Available Storage then.
-pub(super) async fn resource_of(session: &Session<'_>, text: &str) -> Result<String, Failure> {
+/// Has `work` make a shared volume or the witness of the disk that `text` names. It gets the name of the disk's resource, which is online if no group
+/// uses it. When it is refused, the disk is as it was before.
+pub(super) async fn use_for<T>(
+    session: &Session<'_>,
+    text: &str,
+    purpose: DiskPurpose<'_>,
+    work: impl AsyncFnOnce(&str) -> Result<T, Refusal>,
+) -> Result<T, Failure> {
+    let client = &session.client;
+    let (id, is_new) = match named(session, text).await? {
+        Named::Resource(resource) => {
+            if resource.state() == ResourceState::Online || !is_spare(session, &resource).await? {
+                return Ok(work(&resource.name).await?);
+            }
+            client.check_disk_of(&resource, purpose).await?;
+            (resource.id, false)
+        }
+        Named::Disk(disk, seen) => {
+            client.check_disk(&seen, &disk, purpose).await?;
+            (create(session, &disk, NewDisk::default()).await?, true)
+        }
+    };
+    let done = async { Ok(work(&bring_online(session, &id).await?.name).await?) }.await;
+    if done.is_err() && put_back(session, &id, is_new).await.is_err() {
+        session.output.warn("the disk could not be put back as it was: quorate disk list");
+    }
+    done
+}
+
+enum Named {
+    Resource(Box<client::ResourceView>),
+    /// It has no resource. With all that the nodes see.
+    Disk(Box<Disk>, DisksReply),
+}
+
+/// `text` names a resource, or a disk.
+async fn named(session: &Session<'_>, text: &str) -> Result<Named, Failure> {
     let resource = match session.client.resource(text).await {
         Err(Refusal { code: Win32Code::ERROR_RESOURCE_NOT_FOUND, .. }) => {
-            let disks = session.client.disks().await?.disks;
-            let disk = find_disk(&disks, text)?;
+            let seen = session.client.disks().await?;
+            let disk = find_disk(&seen.disks, text)?.clone();
             if disk.resource.is_empty() {
-                return Ok(add(session, disk, NewDisk::default()).await?.name);
+                return Ok(Named::Disk(disk.into(), seen));
             }
             session.client.resource(&disk.resource).await?
         }
         found => found?,
     };
+    Ok(Named::Resource(resource.into()))
+}
+
+/// Offline and unreserved again, and without a resource if that `is_new`. A disk that has left Available Storage stays where it is.
+async fn put_back(session: &Session<'_>, id: &str, is_new: bool) -> Result<(), Failure> {
+    let resource = session.client.resource(id).await?;
     if is_spare(session, &resource).await? {
-        bring_online(session, &resource.id).await?;
+        session.client.take_disk_offline(&resource).await?;
+        if is_new {
+            session.client.delete_resource(id).await?;
+        }
     }
-    Ok(resource.name)
+    Ok(())
 }
 
 /// Whether it is a disk that waits in Available Storage.
@@ -93,14 +137,23 @@ fn check(disk: &Disk, new: &NewDisk) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Those that every node sees and nobody uses.
-async fn available(session: &Session<'_>, mut disks: Vec<Disk>) -> Result<Vec<Disk>, Failure> {
+/// Those that every node sees and nobody uses: without a resource, or with one that is offline in Available Storage.
+async fn available(session: &Session<'_>, disks: Vec<Disk>) -> Result<Vec<Disk>, Failure> {
     let nodes = session.client.nodes().await?;
-    disks.retain(|disk| {
-        let view = DiskView::from(disk.clone());
-        view.available && nodes.iter().all(|node| view.nodes().contains(&node.name.as_str()))
-    });
-    Ok(disks)
+    let mut available = Vec::new();
+    for disk in disks {
+        let view = DiskView::from(Disk { resource: String::new(), ..disk.clone() });
+        let is_free = view.available && nodes.iter().all(|node| view.nodes().contains(&node.name.as_str()));
+        if is_free && (disk.resource.is_empty() || is_idle(session, &disk.resource).await?) {
+            available.push(disk);
+        }
+    }
+    Ok(available)
+}
+
+async fn is_idle(session: &Session<'_>, resource: &str) -> Result<bool, Failure> {
+    let resource = session.client.resource(resource).await?;
+    Ok(resource.state() == ResourceState::Offline && is_spare(session, &resource).await?)
 }
 
 /// Puts the available disks into Available Storage. They stay offline, and so unreserved: a machine outside the cluster may use one.
@@ -109,7 +162,9 @@ pub(super) async fn fill_available_storage(session: &Session<'_>) -> Result<(), 
     if session.client.resource_type(PHYSICAL_DISK).await.is_err() {
         return Ok(());
     }
-    for disk in available(session, session.client.disks().await?.disks).await? {
+    let mut disks = session.client.disks().await?.disks;
+    disks.retain(|disk| disk.resource.is_empty());
+    for disk in available(session, disks).await? {
         session.client.add_disk(client::NewDisk { id: disk.id.clone(), ..client::NewDisk::default() }).await?;
         if !session.output.is_json() {
             session.output.note(&format!("All nodes see the disk {}: it is in Available Storage now", disk.id));
@@ -133,17 +188,21 @@ async fn add_all(session: &Session<'_>, disks: Vec<Disk>, group: Option<String>)
 }
 
 async fn add(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<ResourceView, Failure> {
+    bring_online(session, &create(session, disk, new).await?).await
+}
+
+/// Answers the id of its resource, which it may have had in Available Storage.
+async fn create(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<String, Failure> {
     let spare = spare_of(session, disk).await?;
     check(disk, &new)?;
     let is_assigned = new.group.is_some() || new.name.is_some() || !new.mount.is_empty();
     let (id, without_reservations) = (disk.id.clone(), disk.takes_reservations == Some(false));
     let new = client::NewDisk { id, group: new.group, name: new.name, mounts: new.mount, without_reservations };
-    let id = match spare {
+    Ok(match spare {
         Some(spare) if is_assigned => session.client.assign_disk(&spare, new).await.map(|()| spare.id)?,
         Some(spare) => spare.id,
         None => session.client.add_disk(new).await?,
-    };
-    bring_online(session, &id).await
+    })
 }
 
 async fn bring_online(session: &Session<'_>, id: &str) -> Result<ResourceView, Failure> {

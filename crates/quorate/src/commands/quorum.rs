@@ -7,7 +7,7 @@ use crate::failure::Failure;
 use crate::output::Output;
 use crate::render;
 use crate::view::{DoneView, QuorumView};
-use client::{Reply, Severity};
+use client::{DiskPurpose, Reply, Severity};
 use jiff::Timestamp;
 use model::Win32Code;
 use std::path::Path;
@@ -40,8 +40,10 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             say_witness(session, &url).await;
         }
         Arguments::Set(Witness { disk: Some(disk), .. }) => {
-            let disk = disk::resource_of(session, &disk).await?;
-            client.set_disk_witness(&disk, session.global.timeout).await?;
+            let set = async |disk: &str| {
+                client.set_disk_witness(disk, session.global.timeout).await.map(|()| disk.to_owned())
+            };
+            let disk = disk::use_for(session, &disk, DiskPurpose::Witness, set).await?;
             say_witness(session, &disk).await;
         }
         Arguments::Set(_) => {

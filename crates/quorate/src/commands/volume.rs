@@ -7,7 +7,7 @@ use crate::args::volume::VolumeCommand as Arguments;
 use crate::failure::Failure;
 use crate::render;
 use crate::view::VolumeView;
-use client::Reply;
+use client::{DiskPurpose, Reply};
 
 pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
     let client = &session.client;
@@ -18,8 +18,9 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             Ok(())
         }
         Arguments::Add { disk, name } => {
-            let disk = disk::resource_of(session, &disk).await?;
-            let name = client.share_disk(&disk, name.as_deref()).await?;
+            let name = name.as_deref();
+            let share = async |disk: &str| Ok((client.share_disk(disk, name).await?, disk.to_owned()));
+            let (name, disk) = disk::use_for(session, &disk, DiskPurpose::Volume { name }, share).await?;
             let view = VolumeView::from(client.volume(&name).await?);
             session
                 .output
