@@ -18,6 +18,9 @@ const RECOVERY: Duration = Duration::from_secs(60);
 const LOOK_AGAIN: Duration = Duration::from_millis(50);
 
 const RESOURCE: &str = "Tested";
+/// The cluster restarts it only after a fault of the test. Otherwise a restart would hide a failure, or delay its report.
+const NO_RESTART: &str = "RestartAction=0";
+const RESTART: &str = "RestartAction=1";
 
 enum Act {
     /// A command about the resource.
@@ -142,8 +145,7 @@ fn make(stage: &Stage, file: &Path, type_name: &str, properties: &[(String, Stri
     let create = ["resource-type", "create", type_name, "--dll-name", &file];
     stage.need(&[&create[..], &["--looks-alive-ms", &checks, "--is-alive-ms", &checks]].concat())?;
     stage.need(&["resource", "create", RESOURCE, "--group", Stage::GROUP, "--type", type_name])?;
-    // However often it is ended here, it is started again at once.
-    stage.need(&["resource", "set", RESOURCE, "RestartThreshold=1000", "RestartDelay=0"])?;
+    stage.need(&["resource", "set", RESOURCE, NO_RESTART, "RestartThreshold=1000", "RestartDelay=0"])?;
     if properties.is_empty() {
         return Ok(());
     }
@@ -163,7 +165,7 @@ fn take(stage: &Stage, step: &Step, programs: &mut Vec<i32>) -> Result<String, S
             let (first, begun) = (stage.start(RESOURCE), Instant::now());
             while begun.elapsed() < CHECKED {
                 if stage.start(RESOURCE) != first || first.is_none() {
-                    return Err("it has failed, and was started again".to_owned());
+                    return Err("it has failed".to_owned());
                 }
                 std::thread::sleep(LOOK_AGAIN);
             }
@@ -182,15 +184,19 @@ fn take(stage: &Stage, step: &Step, programs: &mut Vec<i32>) -> Result<String, S
 
 /// Waits until the resource has been started again, and is online.
 fn recovered_after(stage: &Stage, fault: impl FnOnce()) -> Result<String, String> {
+    stage.ask(&["resource", "set", RESOURCE, RESTART])?;
     let (before, begun) = (stage.start(RESOURCE), Instant::now());
     fault();
-    while begun.elapsed() < RECOVERY {
-        if stage.start(RESOURCE).is_some_and(|now| Some(now) != before) {
-            return Ok(AGAIN.to_owned());
+    let is_back = || stage.start(RESOURCE).is_some_and(|now| Some(now) != before);
+    let recovered = loop {
+        match is_back() {
+            true => break Ok(AGAIN.to_owned()),
+            false if begun.elapsed() < RECOVERY => std::thread::sleep(LOOK_AGAIN),
+            false => break Err(format!("it was not started again within {} s", RECOVERY.as_secs())),
         }
-        std::thread::sleep(LOOK_AGAIN);
-    }
-    Err(format!("it was not started again within {} s", RECOVERY.as_secs()))
+    };
+    stage.ask(&["resource", "set", RESOURCE, NO_RESTART])?;
+    recovered
 }
 
 #[cfg(test)]
