@@ -134,10 +134,8 @@ impl Recorded {
         match fault {
             Fault::KillService => kill(service, Signal::KILL),
             Fault::KillHost => kill(host, Signal::KILL),
-            Fault::KillServiceAndHost => [host, service].into_iter().for_each(|pid| kill(pid, Signal::KILL)),
-            Fault::KillServiceHostAndGuard => {
-                [guard, host, service].into_iter().for_each(|pid| kill(pid, Signal::KILL));
-            }
+            Fault::KillServiceAndHost => kill_together(&[service, host]),
+            Fault::KillServiceHostAndGuard => kill_together(&[service, host, guard]),
             Fault::StopServiceForAMoment | Fault::StopServiceForLong => {
                 kill(service, Signal::STOP);
                 return Some(service);
@@ -148,6 +146,12 @@ impl Recorded {
         }
         None
     }
+}
+
+/// Parents first. They are stopped before any is killed, or one would replace its child while this thread waits for the processor.
+fn kill_together(pids: &[u32]) {
+    pids.iter().for_each(|pid| kill(*pid, Signal::STOP));
+    pids.iter().rev().for_each(|pid| kill(*pid, Signal::KILL));
 }
 
 /// The processes that this one started and that still run.
