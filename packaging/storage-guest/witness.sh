@@ -6,17 +6,28 @@
 NODES="1 2"
 . /cluster.sh
 
-SHARE=/mnt
+SHARE=/srv/witness
 # Besides the first one, which nobody wins.
 RACES=120
-SERVER=10.0.0.3
+SERVER=10.0.0.9
+# For what never gets old: the last second that every kernel knows.
+FOR_EVER=2147483647
 
-# On the machine that is no node.
+# The kernel's NFS server, which is told beforehand what it would ask programs (exportfs(8)): from any port, without a check of subtrees, known by a number.
+# Not on a node, as `serve_nfs` would: that node would win every race.
 serve() {
     modprobe -a nfsd nfs nfsv4
-    on 3 mount -t tmpfs t /srv
-    echo "/srv 10.0.0.0/24(rw,no_root_squash,no_subtree_check,fsid=0)" >/etc/exports
-    serve_nfs 3
+    ip addr add $SERVER/24 dev br0
+    mkdir -p /export
+    mount -t tmpfs t /export
+    mount -t nfsd nfsd /proc/fs/nfsd
+    for node in 1 2 3; do echo "nfsd 10.0.0.$node $FOR_EVER nodes" >/proc/net/rpc/auth.unix.ip/channel; done
+    echo "nodes /export $FOR_EVER $((0x2 | 0x400 | 0x2000)) 65534 65534 0" >/proc/net/rpc/nfsd.export/channel
+    printf '%s\n' "nodes 1 \\x00000000 $FOR_EVER /export" >/proc/net/rpc/nfsd.fh/channel
+    echo "-3 -4.0" >/proc/fs/nfsd/versions
+    for time in lease grace; do echo 10 >/proc/fs/nfsd/nfsv4${time}time; done
+    echo "tcp 2049" >/proc/fs/nfsd/portlist
+    echo 8 >/proc/fs/nfsd/threads
 }
 
 # race PLACE: all nodes replace the record again and again.
@@ -36,6 +47,7 @@ race() {
 share() {
     begin "the contract of places holds on a share"
     serve
+    mkdir -p $SHARE
     for number in 1 2 3; do mount_nfs $number $SERVER $SHARE; done
     on 1 mkdir $SHARE/tmp
     TMPDIR=$SHARE/tmp on 1 /places --test-threads=1 || fail "see above"
