@@ -9,7 +9,7 @@ use std::net::IpAddr;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
-use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::io::{AsyncRead, AsyncWrite, BufReader, ReadBuf};
 use tokio::net::TcpStream;
 use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream, client};
 use tonic::transport::server::Connected;
@@ -18,10 +18,12 @@ use tonic::transport::server::Connected;
 const HANDSHAKE: u8 = 22;
 /// TLS wants a name, and no certificate here has one that counts.
 const NAME: &str = "node.quorate.invalid";
+/// rustls asks for 4 KiB at a time, which would be five system calls for each full record.
+const READ_BYTES: usize = 64 * 1024;
 
 pub enum MaybeTls {
     Clear(TcpStream),
-    Encrypted(Box<TlsStream<TcpStream>>),
+    Encrypted(Box<TlsStream<BufReader<TcpStream>>>),
 }
 
 /// How to connect to the other side.
@@ -42,7 +44,7 @@ pub struct Shown {
 
 pub async fn open(stream: TcpStream, way: Way, credentials: &Credentials) -> Result<MaybeTls> {
     let Way::Encrypted(expected) = way else { return Ok(MaybeTls::Clear(stream)) };
-    let stream = connect(stream, expected, credentials).await?;
+    let stream = connect(BufReader::with_capacity(READ_BYTES, stream), expected, credentials).await?;
     Ok(MaybeTls::Encrypted(Box::new(stream.into())))
 }
 
@@ -63,7 +65,7 @@ pub async fn accept(stream: TcpStream, config: Arc<ServerConfig>) -> Result<Mayb
     if first != [HANDSHAKE] {
         return Ok(MaybeTls::Clear(stream));
     }
-    let stream = TlsAcceptor::from(config).accept(stream).await?;
+    let stream = TlsAcceptor::from(config).accept(BufReader::with_capacity(READ_BYTES, stream)).await?;
     Ok(MaybeTls::Encrypted(Box::new(stream.into())))
 }
 
@@ -81,7 +83,7 @@ impl Connected for MaybeTls {
     fn connect_info(&self) -> Shown {
         let tcp = match self {
             MaybeTls::Clear(stream) => stream,
-            MaybeTls::Encrypted(stream) => stream.get_ref().0,
+            MaybeTls::Encrypted(stream) => stream.get_ref().0.get_ref(),
         };
         Shown { key: self.shown(), from: tcp.peer_addr().ok().map(|address| address.ip()) }
     }

@@ -45,6 +45,8 @@ pub const PEER_MESSAGE_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// Flow control must not make a message wait for an acknowledgement, so the windows are larger than what is under way.
 const STREAM_WINDOW_BYTES: u32 = 16 * 1024 * 1024;
 const CONNECTION_WINDOW_BYTES: u32 = 32 * 1024 * 1024;
+/// Of HTTP/2. With its 16 KiB, each frame of a long message would be a system call and two records of TLS.
+const FRAME_BYTES: u32 = 256 * 1024;
 
 /// Whether everything that listens at `host` (an address, or `localhost`) can be reached from this machine only.
 pub fn is_loopback(host: &str) -> bool {

@@ -6,7 +6,8 @@ use crate::queue::Queue;
 use crate::routes::{Common, Reach};
 use crate::trust::{Keyring, Trust};
 use crate::{
-    CONNECTION_WINDOW_BYTES, KEEPALIVE, KEEPALIVE_SELDOM, PEER_MESSAGE_BYTES_MAX, STREAM_WINDOW_BYTES, segments,
+    CONNECTION_WINDOW_BYTES, FRAME_BYTES, KEEPALIVE, KEEPALIVE_SELDOM, PEER_MESSAGE_BYTES_MAX, STREAM_WINDOW_BYTES,
+    segments,
 };
 use hyper_util::rt::TokioIo;
 use model::{NodeId, PublicKey, VOTES_MOST, VoterId};
@@ -305,6 +306,7 @@ impl Link {
             .keep_alive_while_idle(true)
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
+            .max_frame_size(FRAME_BYTES)
             .connect_with_connector(connector)
             .await
             .map_err(|error| Status::unavailable(error.to_string()))

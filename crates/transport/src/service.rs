@@ -3,7 +3,7 @@
 use crate::identity::{Identity, distrusted, evicted, left_behind, pass_of};
 use crate::incoming::incoming_peers;
 use crate::trust::Trust;
-use crate::{CONNECTION_WINDOW_BYTES, PEER_MESSAGE_BYTES_MAX, STREAM_WINDOW_BYTES, segments, snapshot};
+use crate::{CONNECTION_WINDOW_BYTES, FRAME_BYTES, PEER_MESSAGE_BYTES_MAX, STREAM_WINDOW_BYTES, segments, snapshot};
 use bytes::Bytes;
 use model::{Guid, NodeId, PublicKey, Reason, Requester, VoterId};
 use peer_proto::forward::{Forwarded, forwarded_to_wire};
@@ -362,6 +362,7 @@ pub async fn serve_with(
     Server::builder()
         .initial_stream_window_size(STREAM_WINDOW_BYTES)
         .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
+        .max_frame_size(FRAME_BYTES)
         .add_routes(beside.add_service(server))
         .serve_with_incoming_shutdown(incoming, shutdown)
         .await
