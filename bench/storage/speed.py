@@ -7,7 +7,6 @@ speed.py table FILE: medians of what was printed, of which each line has the pla
 import mmap
 import os
 import socket
-import stat
 import statistics
 import sys
 import time
@@ -20,6 +19,8 @@ PLACES = {
     "disk": "bare disk",
     "file-system": "its file system, on the coordinator",
     "network": "network between two nodes",
+    "nfs": "the kernel's NFS, not encrypted",
+    "pnfs": "the kernel's direct access (pNFS)",
     "coordinator": "shared volume, on the coordinator",
     "node": "shared volume, on another node",
 }
@@ -42,10 +43,8 @@ def write(path: str) -> float:
         if os.pwrite(file, block, number * BLOCK) != BLOCK:
             sys.exit(f"{path} takes no whole block")
 
-    about = os.fstat(file)
-    if stat.S_ISREG(about.st_mode) and about.st_size < COUNT * BLOCK:
-        # It gets its place on the disk first.
-        speed(step)
+    # A file gets its place on the disk first, and the kernel its buffers.
+    speed(step)
     return speed(step)
 
 

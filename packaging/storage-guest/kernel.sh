@@ -55,8 +55,6 @@ serve() {
     ip -n "n$1" addr add $SERVER/24 dev eth0
     ip -n n2 neighbour flush all
 }
-# Requests that a node has sent to write.
-sent() { on "$1" awk '$1 == "WRITE:" {print $2}' /proc/self/mountstats; }
 written() { wc -l <"/tmp/$1"; }
 has_written() { [ "$(written "$1")" -gt "$2" ]; }
 
@@ -71,8 +69,8 @@ direct_access() {
         mount_nfs $number $SERVER /mnt
         on $number dd if=/dev/zero of=/mnt/n$number bs=64k count=16 oflag=direct 2>/dev/null || fail "node $number cannot write"
     done
-    check "another node writes to the disk itself" test "$(sent 2)" = 0
-    check "the coordinator writes through its server" test "$(sent 1)" = 16
+    check "another node writes to the disk itself" test "$(nfs_writes 2 /mnt)" = 0
+    check "the coordinator writes through its server" test "$(nfs_writes 1 /mnt)" = 16
     on 1 umount /mnt
 }
 

@@ -121,6 +121,9 @@ mount_nfs() {
     on "$1" unshare --uts sh -c "hostname n$1 && mount -i -t nfs4 -o vers=4.2,addr=$2,clientaddr=10.0.0.$1 $2:/ $3" || fail "n$1 cannot mount $2"
 }
 
+# nfs_writes NODE FOLDER: how many requests to write the node has sent to the server of that mount.
+nfs_writes() { on "$1" awk -v folder="$2" '$1 == "device" {mount = $5} mount == folder && $1 == "WRITE:" {print $2}' /proc/self/mountstats; }
+
 now() { read -r uptime _ </proc/uptime && echo "$uptime"; }
 say() { echo "[$(now)] $*"; }
 
