@@ -41,6 +41,7 @@ mod monitor;
 mod names;
 mod outbox;
 mod output;
+mod polling;
 mod probe_port;
 mod probes;
 mod process;

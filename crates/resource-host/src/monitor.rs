@@ -6,6 +6,7 @@ use crate::changed::{Changed, Properties};
 use crate::checkpoints::Checkpoints;
 use crate::controls::Asked;
 use crate::libraries::{AttemptLibrary, LibraryResource};
+use crate::polling::next_check;
 use crate::process::AttemptProcesses;
 use crate::receivers::Receiver;
 use crate::reporter::{AttemptReporter, Status, progress_interval};
@@ -278,8 +279,8 @@ impl Monitor {
     async fn stay_online(&mut self, resource_type: &mut dyn ResourceType) -> Cut {
         let looks_alive = duration(self.context.start.looks_alive_ms);
         let is_alive = duration(self.context.start.is_alive_ms);
-        let mut looks_alive_at = deadline(looks_alive);
-        let mut is_alive_at = deadline(is_alive);
+        let mut looks_alive_at = next_check(looks_alive);
+        let mut is_alive_at = next_check(is_alive);
         let mut told_unhealthy = false;
         loop {
             match self.next_wake(resource_type, looks_alive_at, is_alive_at).await {
@@ -316,10 +317,10 @@ impl Monitor {
                             }
                         }
                     }
-                    is_alive_at = deadline(is_alive);
+                    is_alive_at = next_check(is_alive);
                 }
             }
-            looks_alive_at = deadline(looks_alive);
+            looks_alive_at = next_check(looks_alive);
         }
     }
 

@@ -20,15 +20,18 @@ const PERIOD_BYTES_MAX: usize = 256 * 1024;
 
 /// Reads until no process holds the other end any more.
 pub(crate) fn receive_lines(pipe: OwnedFd, stream: Stream, receive_line: LineReceiver) -> io::Result<JoinHandle<()>> {
-    let mut pipe = pipe::Receiver::from_owned_fd(pipe)?;
+    // Every health check has two pipes, and most say nothing: so neither is the pipe examined, nor the buffer cleared.
+    rustix::io::ioctl_fionbio(&pipe, true)?;
+    let mut pipe = pipe::Receiver::from_owned_fd_unchecked(pipe)?;
     Ok(tokio::task::spawn_local(async move {
         let mut cutter = LineCutter::default();
-        let mut buffer = vec![0; READ_BYTES];
+        let mut buffer = Vec::with_capacity(READ_BYTES);
         let mut period_end = Instant::now() + PERIOD;
         let mut period_bytes = 0;
         // A pipe that cannot be read any more has ended.
-        while let Ok(length @ 1..) = pipe.read(&mut buffer).await {
-            cutter.take(&buffer[..length], &mut |line| receive_line(stream, line));
+        while let Ok(length @ 1..) = pipe.read_buf(&mut buffer).await {
+            cutter.take(&buffer, &mut |line| receive_line(stream, line));
+            buffer.clear();
             period_bytes += length;
             if Instant::now() >= period_end {
                 period_bytes = 0;
