@@ -18,14 +18,9 @@ pub fn memory(pid: u32) -> Option<Memory> {
     Some(Memory { resident_mb: mb("VmRSS:")?, anonymous_mb: mb("RssAnon:")? })
 }
 
-/// Time on a processor, of all threads that live now.
+/// Time on a processor, also of threads that have ended.
 pub fn cpu_time(pid: u32) -> Option<Duration> {
-    let tasks = std::fs::read_dir(format!("/proc/{pid}/task")).ok()?;
-    let times = tasks.filter_map(|task| {
-        let stat = std::fs::read_to_string(task.ok()?.path().join("schedstat")).ok()?;
-        stat.split_whitespace().next()?.parse::<u64>().ok()
-    });
-    Some(Duration::from_nanos(times.sum()))
+    times(pid).map(|[own, _]| own)
 }
 
 /// The child of this process that was started with this argument.
