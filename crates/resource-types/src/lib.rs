@@ -21,7 +21,7 @@ mod installed;
 mod last_words;
 mod leftover;
 mod load_balancer;
-mod machine_image;
+pub mod machine_image;
 pub mod names;
 mod network_names;
 mod nfs;

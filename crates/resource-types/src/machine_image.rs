@@ -18,8 +18,9 @@ const REFCOUNT_TABLE: usize = 48;
 const INCOMPATIBLE_FEATURES: usize = 72;
 const EXTERNAL_DATA_FILE: u64 = 1 << 2;
 
+/// Of the disk of a virtual machine.
 #[derive(PartialEq, Eq, Debug)]
-enum Format {
+pub enum Format {
     Raw,
     /// With the offset of the last table that the header names.
     Qcow2(u64),
@@ -41,7 +42,8 @@ pub(crate) async fn format_of(context: &Context, image: &str) -> Result<&'static
     }
 }
 
-fn judge(image: &str, header: &[u8]) -> Result<Format, &'static str> {
+/// By the name of an image and its first bytes, or why it cannot be used.
+pub fn judge(image: &str, header: &[u8]) -> Result<Format, &'static str> {
     let is_named = |format| Path::new(image).extension().is_some_and(|end| end.eq_ignore_ascii_case(format));
     if header.len() < HEADER_BYTES {
         return Err("is empty or cut short");

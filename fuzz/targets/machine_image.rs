@@ -1,0 +1,14 @@
+//! Whatever a guest writes to the beginning of its disk, it does not make QEMU open another file of the node.
+
+#![no_main]
+
+use libfuzzer_sys::fuzz_target;
+use resource_types::machine_image::{Format, judge};
+
+fuzz_target!(|header: &[u8]| {
+    assert!(!matches!(judge("a.raw", header), Ok(Format::Qcow2(_))));
+    assert_ne!(judge("a.qcow2", header), Ok(Format::Raw));
+    if let Ok(Format::Qcow2(_)) = judge("a.img", header) {
+        assert_eq!(header[8..16], [0; 8], "it has a backing file");
+    }
+});
