@@ -167,7 +167,7 @@ paused() {
     begin "nobody serves a shared volume, and an application is to start there"
     erase
     mkfs.xfs -q -f /dev/sda
-    must volume add "$id"
+    must --no-wait volume add "$id"
     await 60 "every node has the volume" has_everywhere
     on 2 mkdir /ClusterStorage/Volume1/app
     must group offline Volume1

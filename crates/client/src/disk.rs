@@ -30,9 +30,8 @@ pub struct NewDisk {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DiskPurpose<'a> {
     /// `name`: `None` for the next `Volume1`.
-    Volume {
-        name: Option<&'a str>,
-    },
+    Volume { name: Option<&'a str> },
+    /// Of the cluster.
     Witness,
 }
 

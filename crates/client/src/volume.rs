@@ -72,10 +72,9 @@ impl Client {
         volume: Option<&str>,
     ) -> Result<(), Refusal> {
         if let Some(volume) = volume {
-            let (id, group_type, owner) =
-                (GroupId(new_guid()), group_type::SHARED_VOLUME, NodeId(self.status().await?.node_id));
-            self.check(&Command::Group(GroupCommand::Create { id, name: volume.to_owned(), group_type, owner }))
-                .await?;
+            let (id, owner) = (GroupId(new_guid()), NodeId(self.status().await?.node_id));
+            let create = GroupCommand::Create { id, name: volume.into(), group_type: group_type::SHARED_VOLUME, owner };
+            self.check(&Command::Group(create)).await?;
         }
         let list = || "quorate disk list".to_owned();
         let (code, why, next) = match (disk.paths.first(), disk.file_systems.len()) {

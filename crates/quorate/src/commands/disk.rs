@@ -53,7 +53,8 @@ pub(super) async fn use_for<T>(
             (create(session, &disk, NewDisk::default()).await?, true)
         }
     };
-    let done = async { Ok(work(&bring_online(session, &id).await?.name).await?) }.await;
+    // Also with --no-wait, because `work` needs it online.
+    let done = async { Ok(work(&bring_online(session, &id, true).await?.name).await?) }.await;
     if done.is_err() && put_back(session, &id, is_new).await.is_err() {
         session.output.warn("the disk could not be put back as it was: quorate disk list");
     }
@@ -188,7 +189,7 @@ async fn add_all(session: &Session<'_>, disks: Vec<Disk>, group: Option<String>)
 }
 
 async fn add(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<ResourceView, Failure> {
-    bring_online(session, &create(session, disk, new).await?).await
+    bring_online(session, &create(session, disk, new).await?, !session.global.no_wait).await
 }
 
 /// Answers the id of its resource, which it may have had in Available Storage.
@@ -205,10 +206,10 @@ async fn create(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<Stri
     })
 }
 
-async fn bring_online(session: &Session<'_>, id: &str) -> Result<ResourceView, Failure> {
+async fn bring_online(session: &Session<'_>, id: &str, waits: bool) -> Result<ResourceView, Failure> {
     let before = session.client.resource(id).await?;
     let reply = session.client.online_resource(id).await?;
-    let after = if reply == Reply::Pending && !session.global.no_wait {
+    let after = if reply == Reply::Pending && waits {
         wait::resource(session, before, ResourceGoal::Online).await?
     } else {
         session.client.resource(id).await?
