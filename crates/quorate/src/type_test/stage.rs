@@ -54,7 +54,7 @@ impl Stage {
     pub(super) fn ask(&self, arguments: &[&str]) -> Result<(), String> {
         match self.run(arguments) {
             Ok(output) if output.status.success() => Ok(()),
-            Ok(output) => Err(first_line(&output.stderr)),
+            Ok(output) => Err(reason(&output.stderr)),
             Err(error) => Err(error.to_string()),
         }
     }
@@ -77,13 +77,15 @@ impl Stage {
     /// The last line in its log.
     pub(super) fn last_words(&self, resource: &str) -> Option<String> {
         let log = self.run(&["resource", "log", resource, "--lines", "1"]).ok()?;
-        let line = first_line(&log.stdout);
-        (!line.is_empty()).then_some(line)
+        String::from_utf8_lossy(&log.stdout).lines().next().filter(|line| !line.is_empty()).map(str::to_owned)
     }
 }
 
-fn first_line(text: &[u8]) -> String {
-    String::from_utf8_lossy(text).lines().next().unwrap_or_default().trim_start_matches("error: ").to_owned()
+/// A command may say what it begins before it says why that has failed.
+fn reason(said: &[u8]) -> String {
+    let said = String::from_utf8_lossy(said);
+    let error = said.lines().find_map(|line| line.strip_prefix("error: "));
+    error.or_else(|| said.lines().next()).unwrap_or_default().to_owned()
 }
 
 impl Drop for Stage {

@@ -271,6 +271,7 @@ fn a_library_is_led_through_its_life_without_a_cluster() {
     let (output, told) = tried(&steward, &["--name", "Steward", "ServiceName=nothing"], &systemd);
     assert!(!output.status.success(), "{told}");
     assert!(told.contains("WRONG  starts (online)") && told.contains("service 'nothing'. Error: 1060"), "{told}");
+    assert!(told.contains("did not come online"), "{told}");
     let (output, told) = tried(&steward, &["ServiceName=stewarded"], &systemd);
     assert!(!output.status.success() && told.contains("--name TYPE"), "{told}");
 }
