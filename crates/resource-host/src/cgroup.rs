@@ -76,9 +76,13 @@ impl Cgroup {
     }
 }
 
-/// Moves the calling process into a cgroup.
+/// Moves the calling process into a cgroup. Another program may have removed it while it was empty.
 pub(crate) fn enter(path: &Path) -> io::Result<()> {
-    fs::write(path.join("cgroup.procs"), "0")
+    let enter = || fs::write(path.join("cgroup.procs"), "0");
+    match enter() {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => create_directory(path).and_then(|()| enter()),
+        entered => entered,
+    }
 }
 
 fn create_directory(path: &Path) -> io::Result<()> {
@@ -152,6 +156,13 @@ mod tests {
                     41 31 0:38 /a\\040b /sys/fs/cgroup/unified rw shared:10 - cgroup2 cgroup2 rw\n";
         assert_eq!(find_mount(text), Some((PathBuf::from("/sys/fs/cgroup/unified"), PathBuf::from("/a b"))));
         assert_eq!(find_mount("31 23 0:28 / /x rw - tmpfs tmpfs rw"), None);
+    }
+
+    #[test]
+    fn one_that_was_removed_is_made_again() {
+        let dir = tempfile::TempDir::new().unwrap();
+        enter(&dir.path().join("removed")).unwrap();
+        assert_eq!(fs::read_to_string(dir.path().join("removed/cgroup.procs")).unwrap(), "0");
     }
 
     #[test]

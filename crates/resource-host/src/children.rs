@@ -12,9 +12,11 @@ use crate::guard_link::GuardLink;
 use crate::held_service::HeldService;
 use crate::inherited;
 use crate::job::{self, Word};
+use crate::output::Output;
 use crate::procfs;
 use crate::program;
-use crate::subreaper_link::{LOOK_MAX, LOOK_MIN, Subreaper, next_words};
+use crate::readable::OnDemand;
+use crate::subreaper_link::{LOOK_MAX, LOOK_MIN, Run, Subreaper, next_words};
 use model::{Attempt, BootTime, Incarnation, ResourceId};
 use resource_types::environment::{INCARNATION, NODE_DIR};
 use rustix::process::{Pid, Signal, WaitOptions, kill_process, wait};
@@ -22,17 +24,17 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::os::fd::{AsFd, OwnedFd};
+use std::os::unix::net::UnixStream;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
-use tokio::net::UnixStream;
+use tokio::io::Interest;
 use tokio::sync::Notify;
-use tokio::task::spawn_local;
 
-/// More would only take room: a thousand resources have some ten checks under way at a time.
-const IDLE_MAX: usize = 16;
+/// Enough for the checks of a thousand resources that are made together ([`crate::polling`]).
+const IDLE_MAX: usize = 256;
 /// A subreaper that has not ended its family by then may be killed itself.
 pub(crate) const SUBREAPER_PATIENCE: Duration = Duration::from_secs(1);
 
@@ -102,19 +104,16 @@ impl Children {
             return Ok(idle);
         }
         let _awaited = Awaited::new(self);
-        let (control, theirs) = std::os::unix::net::UnixStream::pair()?;
+        let (control, theirs) = UnixStream::pair()?;
         control.set_nonblocking(true)?;
-        let control = UnixStream::from_std(control)?;
         self.template()?.give(&[job::JOB], &[theirs.as_fd()]).await?;
         drop(theirs);
-        let pid = match next_words(&control).await.as_deref() {
+        let pid = match next_words(&mut OnDemand::new(control.as_fd(), Interest::READABLE)).await.as_deref() {
             Some([Word::Ready(pid), ..]) => *pid,
             Some([Word::Failed(_, number), ..]) => return Err(io::Error::from_raw_os_error(*number)),
             _ => return Err(io::Error::other("the process that makes others has ended")),
         };
-        let subreaper = self.add(pid, control)?;
-        spawn_local(follow(Rc::clone(self), Rc::clone(&subreaper)));
-        Ok(subreaper)
+        self.add(pid, control)
     }
 
     /// Starts it when there is none.
@@ -122,7 +121,7 @@ impl Children {
         if let Some(template) = &*self.template.borrow() {
             return Ok(Rc::clone(template));
         }
-        let (control, theirs) = std::os::unix::net::UnixStream::pair()?;
+        let (control, theirs) = UnixStream::pair()?;
         control.set_nonblocking(true)?;
         let mut command = Command::new(program::own_program()?);
         inherited::adapt(&mut command);
@@ -135,7 +134,7 @@ impl Children {
             .stderr(Stdio::null())
             .process_group(0)
             .spawn()?;
-        let template = self.add(child.id().cast_signed(), UnixStream::from_std(control)?)?;
+        let template = self.add(child.id().cast_signed(), control)?;
         *self.template.borrow_mut() = Some(Rc::clone(&template));
         Ok(template)
     }
@@ -151,6 +150,19 @@ impl Children {
             return Err(not_taken(error));
         }
         Ok(subreaper)
+    }
+
+    /// Hears what a program says and what becomes of it, until nothing of it is left.
+    pub(crate) async fn follow(&self, subreaper: Rc<Subreaper>, run: &Run, output: Output) {
+        let said = async {
+            output.receive().await;
+            run.end_output();
+        };
+        let ended = async move {
+            subreaper.hear(run).await;
+            self.keep_if_free(&subreaper);
+        };
+        tokio::join!(said, ended);
     }
 
     /// Keeps a subreaper for the next program when nothing is left of its last one.
@@ -349,13 +361,6 @@ impl Children {
 
 fn not_taken(error: io::Error) -> io::Error {
     io::Error::new(error.kind(), format!("the guard does not take it: {error}"))
-}
-
-/// Hears a subreaper until it is gone.
-async fn follow(children: Rc<Children>, subreaper: Rc<Subreaper>) {
-    while subreaper.hear().await {
-        children.keep_if_free(&subreaper);
-    }
 }
 
 /// Counts a subreaper that was asked for.

@@ -1,12 +1,11 @@
 //! What an attempt works with.
 
-use crate::addresses::AttemptAddresses;
+use crate::addresses::{AttemptAddresses, HostAddresses};
 use crate::disks::HostDisks;
-use crate::host::Host;
 use crate::probes::NetworkProbes;
-use crate::process::AttemptProcesses;
+use crate::process::{AttemptProcesses, Starter};
 use crate::reporter::AttemptReporter;
-use crate::services::AttemptServices;
+use crate::services::{AttemptServices, HostServices};
 use resource_types::{Context, Means, Start};
 use std::cell::Cell;
 use std::rc::Rc;
@@ -18,7 +17,15 @@ pub(crate) struct Equipment {
     pub(crate) services: Rc<AttemptServices>,
 }
 
-impl Host {
+/// The parts of a host of which every attempt gets a share.
+#[derive(Clone)]
+pub(crate) struct Outfitter {
+    pub(crate) starter: Rc<Starter>,
+    pub(crate) addresses: Rc<HostAddresses>,
+    pub(crate) services: Rc<HostServices>,
+}
+
+impl Outfitter {
     pub(crate) fn equip(
         &self,
         start: Start,

@@ -9,7 +9,7 @@ use crate::changed::Changed;
 use crate::checkpoints::Checkpoints;
 use crate::children::Children;
 use crate::controls::Controls;
-use crate::equipment::Equipment;
+use crate::equipment::{Equipment, Outfitter};
 use crate::keeper::Keeper;
 use crate::lease::{Lease, Renewals};
 use crate::letting_go;
@@ -165,6 +165,7 @@ pub(crate) struct Host {
     pub(crate) starter: Rc<Starter>,
     pub(crate) addresses: Rc<HostAddresses>,
     pub(crate) services: Rc<HostServices>,
+    pub(crate) outfitter: Outfitter,
     libraries: Rc<LibraryHosts>,
     pub(crate) outbox: Rc<Outbox>,
     pub(crate) release_seed: Vec<u8>,
@@ -226,14 +227,19 @@ impl Host {
         let services = HostServices::new(Rc::clone(&lease), Rc::clone(&children), Rc::clone(&node), Rc::clone(&outbox));
         let services = Rc::new(services);
         let (file_limit, shared) = (raise_file_limit(), SharedPrograms::default());
-        let starter = Rc::new(Starter { lease, children, node, file_limit, shared });
+        let starter = Rc::new(Starter { lease, children, node, file_limit, shared, unheard: Rc::default() });
         let libraries = Rc::new(LibraryHosts::new(Rc::clone(&starter), Rc::clone(&outbox)));
-        let terminations =
-            Terminations::load(Rc::clone(&starter), Rc::clone(&addresses), Rc::clone(&services), Rc::clone(&outbox))?;
+        let outfitter = Outfitter {
+            starter: Rc::clone(&starter),
+            addresses: Rc::clone(&addresses),
+            services: Rc::clone(&services),
+        };
+        let terminations = Terminations::load(outfitter.clone(), Rc::clone(&outbox))?;
         let mut host = Host {
             starter,
             addresses,
             services,
+            outfitter,
             libraries,
             outbox,
             release_seed: hello.release_seed.to_vec(),
@@ -474,7 +480,7 @@ impl Host {
         let processes = self.processes_of(&start);
         let receiver = self.receivers.remove(&start.resource);
         let Equipment { context, processes, addresses, services } =
-            self.equip(start, processes, &reporter, all_nodes_are_members);
+            self.outfitter.equip(start, processes, &reporter, all_nodes_are_members);
         let (terminations, order) = (Rc::clone(&self.terminations), self.started);
         let monitor = Monitor {
             context,

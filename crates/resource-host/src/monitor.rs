@@ -6,7 +6,7 @@ use crate::changed::{Changed, Properties};
 use crate::checkpoints::Checkpoints;
 use crate::controls::Asked;
 use crate::libraries::{AttemptLibrary, LibraryResource};
-use crate::polling::next_check;
+use crate::polling::{Unread, next_check};
 use crate::process::AttemptProcesses;
 use crate::receivers::Receiver;
 use crate::reporter::{AttemptReporter, Status, progress_interval};
@@ -296,9 +296,9 @@ impl Monitor {
                         return Cut::Order(order);
                     }
                 }
-                Wake::LooksAlive => match self.call(resource_type, Entry::LooksAlive).await {
+                Wake::LooksAlive => match self.check(resource_type, Entry::LooksAlive, looks_alive_at).await {
                     Ok(()) => {}
-                    Err(Cut::Failed(_)) => is_alive_at = Some(Instant::now()),
+                    Err(Cut::Failed(_)) => is_alive_at = looks_alive_at,
                     Err(cut) => {
                         if let Some(cut) = self.ignore(cut, &mut told_unhealthy) {
                             return cut;
@@ -306,7 +306,7 @@ impl Monitor {
                     }
                 },
                 Wake::IsAlive => {
-                    match self.call(resource_type, Entry::IsAlive).await {
+                    match self.check(resource_type, Entry::IsAlive, is_alive_at).await {
                         Ok(()) if std::mem::take(&mut told_unhealthy) => {
                             self.reporter.report(Status::Health { good: true });
                         }
@@ -322,6 +322,17 @@ impl Monitor {
             }
             looks_alive_at = next_check(looks_alive);
         }
+    }
+
+    /// The wait for its result counts from the time when it was due: the second opinion on a failed check is read at once.
+    async fn check(&mut self, of: &mut dyn ResourceType, entry: Entry<'_>, due: Option<Instant>) -> Result<(), Cut> {
+        let start = &self.context.start;
+        let interval = if entry == Entry::IsAlive { start.is_alive_ms } else { start.looks_alive_ms };
+        let unread = |due| Unread::since(due).within(duration(interval)).within(duration(start.deadlock_timeout_ms));
+        self.processes.leave_unread(due.map(unread));
+        let result = self.call(of, entry).await;
+        self.processes.leave_unread(None);
+        result
     }
 
     /// What cannot be taken now is taken at the next start: until then the type works with what it was started with.

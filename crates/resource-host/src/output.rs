@@ -1,14 +1,16 @@
 //! Reads an application's output and cuts it into lines. Whatever the application writes, the host keeps at most one
 //! line of it and spends little time on it: a flood is read slowly, and then the application has to wait.
 
+use crate::readable::OnDemand;
 use resource_types::Stream;
 use resource_types::process::LineReceiver;
+use rustix::io::{ioctl_fionbio, read};
+use rustix::pipe::{PipeFlags, pipe_with};
 use std::io;
-use std::os::fd::OwnedFd;
+use std::mem::MaybeUninit;
+use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::time::Duration;
-use tokio::io::AsyncReadExt;
-use tokio::net::unix::pipe;
-use tokio::task::JoinHandle;
+use tokio::io::Interest;
 use tokio::time::Instant;
 
 /// Longer lines are cut: the rest up to their end is left out.
@@ -18,20 +20,41 @@ const READ_BYTES: usize = 16 * 1024;
 const PERIOD: Duration = Duration::from_millis(50);
 const PERIOD_BYTES_MAX: usize = 256 * 1024;
 
-/// Reads until no process holds the other end any more.
-pub(crate) fn receive_lines(pipe: OwnedFd, stream: Stream, receive_line: LineReceiver) -> io::Result<JoinHandle<()>> {
-    // Every health check has two pipes, and most say nothing: so neither is the pipe examined, nor the buffer cleared.
-    rustix::io::ioctl_fionbio(&pipe, true)?;
-    let mut pipe = pipe::Receiver::from_owned_fd_unchecked(pipe)?;
-    Ok(tokio::task::spawn_local(async move {
+/// The host's ends of the standard output and the standard error of a program.
+pub(crate) struct Output {
+    stdout: OwnedFd,
+    stderr: OwnedFd,
+    receive_line: LineReceiver,
+}
+
+impl Output {
+    /// With the program's ends.
+    pub(crate) fn new(receive_line: LineReceiver) -> io::Result<(Output, [OwnedFd; 2])> {
+        let pipe = || {
+            let (reading, writing) = pipe_with(PipeFlags::CLOEXEC)?;
+            ioctl_fionbio(&reading, true)?;
+            io::Result::Ok((reading, writing))
+        };
+        let ((stdout, to_stdout), (stderr, to_stderr)) = (pipe()?, pipe()?);
+        Ok((Output { stdout, stderr, receive_line }, [to_stdout, to_stderr]))
+    }
+
+    /// Reads until no process holds the other ends any more.
+    pub(crate) async fn receive(self) {
+        tokio::join!(
+            self.receive_lines(&self.stdout, Stream::Stdout),
+            self.receive_lines(&self.stderr, Stream::Stderr)
+        );
+    }
+
+    async fn receive_lines(&self, pipe: &OwnedFd, stream: Stream) {
+        let mut pipe = OnDemand::new(pipe.as_fd(), Interest::READABLE);
         let mut cutter = LineCutter::default();
-        let mut buffer = Vec::with_capacity(READ_BYTES);
+        let mut receive = |line: &str| (self.receive_line)(stream, line);
         let mut period_end = Instant::now() + PERIOD;
         let mut period_bytes = 0;
         // A pipe that cannot be read any more has ended.
-        while let Ok(length @ 1..) = pipe.read_buf(&mut buffer).await {
-            cutter.take(&buffer, &mut |line| receive_line(stream, line));
-            buffer.clear();
+        while let Ok(length @ 1..) = pipe.when_ready(|pipe| cutter.read(pipe, &mut receive)).await {
             period_bytes += length;
             if Instant::now() >= period_end {
                 period_bytes = 0;
@@ -40,8 +63,8 @@ pub(crate) fn receive_lines(pipe: OwnedFd, stream: Stream, receive_line: LineRec
                 tokio::time::sleep_until(period_end).await;
             }
         }
-        cutter.finish(&mut |line| receive_line(stream, line));
-    }))
+        cutter.finish(&mut receive);
+    }
 }
 
 #[derive(Default)]
@@ -53,6 +76,14 @@ struct LineCutter {
 }
 
 impl LineCutter {
+    /// How many bytes there were.
+    fn read(&mut self, pipe: BorrowedFd<'_>, receive: &mut dyn FnMut(&str)) -> io::Result<usize> {
+        let mut buffer = [MaybeUninit::uninit(); READ_BYTES];
+        let (bytes, _) = read(pipe, &mut buffer)?;
+        self.take(bytes, receive);
+        Ok(bytes.len())
+    }
+
     fn take(&mut self, mut bytes: &[u8], receive: &mut dyn FnMut(&str)) {
         while let Some(end) = bytes.iter().position(|byte| *byte == b'\n') {
             self.append(&bytes[..end]);

@@ -1,13 +1,19 @@
-//! When health checks are due. Checks that are due at about the same time are made together, because waking up for each costs more than the check.
+//! When health checks are made, and when their results are read. Waking up for a check costs more than the check: so the host starts all that are due at
+//! about the same time together, and reads all their results together.
 
 use crate::clock::boot_now;
 use model::BootTime;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// A check comes early by at most a tenth of its interval, and by at most this. With more, the checks of a thousand resources would need more
-/// subreapers at a time than are kept.
-const EARLY_MAX: Duration = Duration::from_millis(100);
+/// A check comes early by at most this part of its interval, and by at most this time.
+const EARLY_PART: u32 = 5;
+const EARLY_MAX: Duration = Duration::from_secs(1);
+/// Its result waits for at most this part of its interval or its limit, and for at most this time.
+const UNREAD_PART: u32 = 20;
+const UNREAD_MAX: Duration = Duration::from_millis(250);
+/// What the smallest check takes.
+const UNREAD_FOR_EACH: Duration = Duration::from_millis(2);
 
 /// When the next check is due, no later than `interval` from now. `None` without an interval.
 pub(crate) fn next_check(interval: Option<Duration>) -> Option<Instant> {
@@ -17,9 +23,32 @@ pub(crate) fn next_check(interval: Option<Duration>) -> Option<Instant> {
 
 /// It ends at a whole number of steps of the clock.
 fn pause(now: BootTime, interval: Duration) -> Duration {
-    let step = (interval / 10).clamp(Duration::from_nanos(1), EARLY_MAX);
+    let step = (interval / EARLY_PART).clamp(Duration::from_nanos(1), EARLY_MAX);
     let early = (Duration::from_nanos(now.0) + interval).as_nanos() % step.as_nanos();
     interval - Duration::from_nanos(early as u64)
+}
+
+/// How long nobody listens to a check.
+#[derive(Clone, Copy)]
+pub(crate) struct Unread {
+    due: Instant,
+    longest: Duration,
+}
+
+impl Unread {
+    pub(crate) fn since(due: Instant) -> Unread {
+        Unread { due, longest: UNREAD_MAX }
+    }
+
+    /// It is not to miss a limit, or its next turn, because nobody listens.
+    pub(crate) fn within(self, limit: Option<Duration>) -> Unread {
+        Unread { longest: limit.map_or(self.longest, |limit| self.longest.min(limit / UNREAD_PART)), ..self }
+    }
+
+    /// Until so many checks that were started together can be over. A few are heard nearly at once.
+    pub(crate) fn until(self, checks: usize) -> Instant {
+        self.due + UNREAD_FOR_EACH.saturating_mul(checks.try_into().unwrap_or(u32::MAX)).min(self.longest)
+    }
 }
 
 #[cfg(test)]
@@ -31,9 +60,19 @@ mod tests {
         let due = |now_ms: u64, interval_ms| {
             now_ms + pause(BootTime(0).plus_ms(now_ms), Duration::from_millis(interval_ms)).as_millis() as u64
         };
-        assert_eq!([1_000, 1_003, 1_099, 1_100].map(|now| due(now, 5_000)), [6_000, 6_000, 6_000, 6_100]);
+        assert_eq!([1_000, 1_003, 1_999, 2_000].map(|now| due(now, 5_000)), [6_000, 6_000, 6_000, 7_000]);
         assert_eq!(due(1_099, 60_000), 61_000);
         assert_eq!(due(1_009, 100), 1_100);
         assert_eq!(due(7, 0), 7);
+    }
+
+    #[test]
+    fn a_result_waits_for_the_other_checks_and_for_a_small_part_of_its_limit() {
+        let due = Instant::now();
+        let waits = |checks, limit_ms: Option<u64>| {
+            (Unread::since(due).within(limit_ms.map(Duration::from_millis)).until(checks) - due).as_millis()
+        };
+        assert_eq!([1, 100, 100_000].map(|checks| waits(checks, None)), [2, 200, 250]);
+        assert_eq!([20, 1_000, 60_000].map(|limit_ms| waits(1_000, Some(limit_ms))), [1, 50, 250]);
     }
 }

@@ -6,22 +6,23 @@ use crate::exec::Step;
 use crate::identity;
 use crate::job;
 use crate::lease::Lease;
-use crate::output::receive_lines;
+use crate::output::Output;
+use crate::polling::Unread;
 use crate::procfs;
 use crate::shared_programs::{Part, SharedPrograms, UsedPart};
 use crate::subreaper_link::{LOOK_MIN, Run, Subreaper};
 use model::Win32Code;
-use resource_types::process::{LineReceiver, Ran, Signal};
-use resource_types::{Call, Exit, Failure, NodeIdentity, Process, ProcessCommand, Processes, Stream};
+use resource_types::process::{Ran, Signal};
+use resource_types::{Call, Exit, Failure, NodeIdentity, Process, ProcessCommand, Processes};
 use resource_types::{SharedOrder, SharedProgram};
-use rustix::pipe::{PipeFlags, pipe_with};
 use rustix::process::{Pid, test_kill_process_group};
-use std::cell::{OnceCell, RefCell};
+use std::cell::{Cell, RefCell};
 use std::io;
-use std::os::fd::{AsFd, OwnedFd};
+use std::os::fd::AsFd;
 use std::rc::Rc;
-use std::time::{Duration, Instant};
-use tokio::task::JoinHandle;
+use std::time::Duration;
+use tokio::task::{spawn_local, yield_now};
+use tokio::time::{Instant, sleep_until};
 
 /// How long the output of an ended process is waited for when others hold it open.
 const OUTPUT_PATIENCE: Duration = Duration::from_millis(200);
@@ -36,6 +37,8 @@ pub(crate) struct Starter {
     /// The soft limit of open files that applications get; the host raised its own.
     pub(crate) file_limit: Option<u64>,
     pub(crate) shared: SharedPrograms,
+    /// Held by each health check of which nothing was heard yet.
+    pub(crate) unheard: Rc<()>,
 }
 
 /// When processes may be started.
@@ -52,14 +55,23 @@ pub(crate) struct AttemptProcesses {
     starter: Rc<Starter>,
     owner: Owner,
     permit: Permit,
-    cgroup: OnceCell<Cgroup>,
+    /// From the first start until the attempt's processes have ended.
+    cgroup: RefCell<Option<Cgroup>>,
+    /// During a health check.
+    unread: Cell<Option<Unread>>,
     /// What it has in programs of its group.
     parts: RefCell<Vec<Rc<Part>>>,
 }
 
 impl AttemptProcesses {
     pub(crate) fn new(starter: Rc<Starter>, owner: Owner, permit: Permit) -> AttemptProcesses {
-        AttemptProcesses { starter, owner, permit, cgroup: OnceCell::new(), parts: RefCell::default() }
+        let (cgroup, unread, parts) = Default::default();
+        AttemptProcesses { starter, owner, permit, cgroup, unread, parts }
+    }
+
+    /// Programs that start from now on run at once, but nothing is heard of them for so long.
+    pub(crate) fn leave_unread(&self, unread: Option<Unread>) {
+        self.unread.set(unread);
     }
 
     /// Kills every process of the attempt and ends when none is left.
@@ -67,37 +79,51 @@ impl AttemptProcesses {
         for part in self.parts.take() {
             part.leave(Duration::ZERO).await;
         }
-        self.starter.children.end(self.owner, self.cgroup.get()).await;
+        let cgroup = self.cgroup.borrow().clone();
+        self.starter.children.end(self.owner, cgroup.as_ref()).await;
+        self.cgroup.take();
     }
 
-    fn cgroup(&self) -> Result<Option<&Cgroup>, Failure> {
-        let Some(life) = &self.starter.children.cgroup else { return Ok(None) };
-        // Made again for each start: it goes when an attempt has ended.
+    fn make_cgroup(&self) -> Result<(), Failure> {
+        let Some(life) = self.starter.children.cgroup.as_ref().filter(|_| self.cgroup.borrow().is_none()) else {
+            return Ok(());
+        };
         let made = life.create_for_resource(self.owner.resource).map_err(|error| {
             Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("its cgroup cannot be made: {error}"))
         })?;
-        Ok(Some(self.cgroup.get_or_init(|| made)))
+        self.cgroup.replace(Some(made));
+        Ok(())
     }
 
     pub(crate) fn require_lease(&self) -> Result<(), Failure> {
         if self.permit == Permit::Always || self.starter.lease.held() { Ok(()) } else { Err(no_lease()) }
     }
 
-    async fn start(&self, command: ProcessCommand) -> Result<Box<dyn Process>, Failure> {
+    async fn start(&self, mut command: ProcessCommand, unread: Option<Unread>) -> Result<Box<dyn Process>, Failure> {
         self.require_lease()?;
-        let job = job::encode(&command, self.starter.file_limit, self.cgroup()?.map(Cgroup::path));
+        self.make_cgroup()?;
+        let job = job::encode(&command, self.starter.file_limit, self.cgroup.borrow().as_ref().map(Cgroup::path));
+        // The next of many checks takes this memory while it is still in the cache.
+        command.environment = Vec::new();
         let cannot = |error: io::Error| {
             Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("no process can be created: {error}"))
         };
         let until = self.starter.lease.until();
         let subreaper = self.starter.children.free_subreaper(until).await.map_err(cannot)?;
         // From here on dropping the process kills it.
-        let mut process = HostedProcess::new(self.owner, subreaper);
-        let output = process.receive_output(&command.receive_line).map_err(cannot)?;
+        let process = HostedProcess::new(self.owner, subreaper);
+        let (output, theirs) = Output::new(Rc::clone(&command.receive_line)).map_err(cannot)?;
+        let _unheard = unread.map(|_| Rc::clone(&self.starter.unheard));
+        if unread.is_some() {
+            // The program competes with the host, which first prepares the other checks that are due.
+            yield_now().await;
+        }
         // Leases 7, C6: as late as can be.
         self.require_lease()?;
-        process.subreaper.give(&job, &output.each_ref().map(AsFd::as_fd)).await.map_err(cannot)?;
-        drop(output);
+        process.subreaper.give(&job, &theirs.each_ref().map(AsFd::as_fd)).await.map_err(cannot)?;
+        drop((job, theirs));
+        let heard_from = unread.map(|unread| unread.until(Rc::strong_count(&self.starter.unheard) - 1));
+        process.follow(Rc::clone(&self.starter.children), output, heard_from);
         match process.run.started().await {
             Ok(()) => Ok(Box::new(process)),
             Err((step, number)) => Err(not_run(&command, step, &io::Error::from_raw_os_error(number))),
@@ -107,12 +133,13 @@ impl AttemptProcesses {
 
 impl Processes for AttemptProcesses {
     fn start(&self, command: ProcessCommand) -> Call<'_, Result<Box<dyn Process>, Failure>> {
-        Box::pin(self.start(command))
+        Box::pin(self.start(command, self.unread.get()))
     }
 
     fn run(&self, command: ProcessCommand, limit: Duration) -> Call<'_, Option<Ran>> {
-        let running = async {
-            let mut process = self.start(command).await?;
+        let unread = self.unread.get().map(|unread| unread.within(Some(limit)));
+        let running = async move {
+            let mut process = self.start(command, unread).await?;
             let exit = process.exited().await;
             Ok((process, exit))
         };
@@ -159,24 +186,24 @@ fn not_run(command: &ProcessCommand, step: Step, error: &io::Error) -> Failure {
 struct HostedProcess {
     subreaper: Rc<Subreaper>,
     run: Rc<Run>,
-    output: Vec<JoinHandle<()>>,
     /// What is left of the group runs on when this is dropped.
     kept: bool,
 }
 
 impl HostedProcess {
     fn new(owner: Owner, subreaper: Rc<Subreaper>) -> HostedProcess {
-        HostedProcess { run: subreaper.take_for(owner), subreaper, output: Vec::new(), kept: false }
+        HostedProcess { run: subreaper.take_for(owner), subreaper, kept: false }
     }
 
-    /// What the program gets as standard output and standard error.
-    fn receive_output(&mut self, receive_line: &LineReceiver) -> io::Result<[OwnedFd; 2]> {
-        let mut pipe = |stream| {
-            let (reading, writing) = pipe_with(PipeFlags::CLOEXEC)?;
-            self.output.push(receive_lines(reading, stream, Rc::clone(receive_line))?);
-            io::Result::Ok(writing)
-        };
-        Ok([pipe(Stream::Stdout)?, pipe(Stream::Stderr)?])
+    /// Goes on when this is dropped.
+    fn follow(&self, children: Rc<Children>, output: Output, from: Option<Instant>) {
+        let (subreaper, run) = (Rc::clone(&self.subreaper), Rc::clone(&self.run));
+        spawn_local(async move {
+            if let Some(time) = from.filter(|time| *time > Instant::now()) {
+                sleep_until(time).await;
+            }
+            children.follow(subreaper, &run, output).await;
+        });
     }
 
     async fn group_gone(&self) {
@@ -225,14 +252,9 @@ impl Process for HostedProcess {
 
     fn output_received(&mut self) -> Call<'_, ()> {
         Box::pin(async {
-            let _ = tokio::time::timeout(OUTPUT_PATIENCE, async {
-                // One that was waited for before has nothing more to say.
-                for task in self.output.iter_mut().filter(|task| !task.is_finished()) {
-                    let _ = task.await;
-                }
-            })
-            .await;
-            self.output.clear();
+            if tokio::time::timeout(OUTPUT_PATIENCE, self.run.output_ended()).await.is_err() {
+                self.run.end_output();
+            }
         })
     }
 

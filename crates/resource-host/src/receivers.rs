@@ -51,7 +51,7 @@ impl Host {
         let processes = self.processes_of(&start);
         let reporter = Rc::new(AttemptReporter::new(Rc::clone(&self.outbox), &start));
         let earlier = self.receivers.remove(&resource);
-        let Equipment { context, .. } = self.equip(start, Rc::clone(&processes), &reporter, Rc::default());
+        let Equipment { context, .. } = self.outfitter.equip(start, Rc::clone(&processes), &reporter, Rc::default());
         let (outbox, (taken, wait)) = (Rc::clone(&self.outbox), oneshot::channel());
         let receiving = spawn_local(async move {
             if let Some(earlier) = earlier {

@@ -87,6 +87,8 @@ struct Family {
 impl Subreaper {
     fn next_job(&self) -> io::Result<Option<(Job, Vec<OwnedFd>)>> {
         loop {
+            // A wait in `receive` would also be woken when the host reads what was said last.
+            wait_for(&mut [readable(&self.host)], None)?;
             match receive(&self.host)? {
                 Some((JOB, output)) => return Ok(Some((job::read(&mut &self.host)?, output))),
                 // A signal for a program that had ended.

@@ -4,18 +4,19 @@ use crate::children::Owner;
 use crate::descriptors::send;
 use crate::exec::Step;
 use crate::job::Word;
+use crate::readable::OnDemand;
 use resource_types::Exit;
 use rustix::io::read;
 use rustix::net::{Shutdown, shutdown};
 use rustix::process::{Pid, Signal};
 use std::cell::{Cell, RefCell};
 use std::io;
-use std::os::fd::BorrowedFd;
+use std::os::fd::{AsFd, BorrowedFd};
+use std::os::unix::net::UnixStream;
 use std::rc::Rc;
 use std::time::Duration;
 use tokio::io::Interest;
-use tokio::net::UnixStream;
-use tokio::sync::Notify;
+use tokio::sync::{Mutex, Notify};
 use tokio::time::timeout;
 
 /// Words that are taken at once.
@@ -25,7 +26,10 @@ pub(crate) struct Subreaper {
     pub(crate) pid: Pid,
     /// With the process id it names the process for good.
     pub(crate) start_time: u64,
+    /// Non-blocking. It is only listened to while there is a program.
     control: UnixStream,
+    /// Many attempts ask the template at once, and only one of them can wait for room in its socket.
+    giving: Mutex<()>,
     /// What it runs, or has run last.
     run: RefCell<Option<Rc<Run>>>,
     is_dismissed: Cell<bool>,
@@ -38,12 +42,21 @@ pub(crate) struct Run {
     started: Cell<Option<Result<Pid, (Step, i32)>>>,
     exit: Cell<Option<Exit>>,
     gone: Cell<bool>,
+    /// Nobody waits for more of its output.
+    has_said_all: Cell<bool>,
     changed: Notify,
 }
 
 impl Subreaper {
     pub(crate) fn new(pid: Pid, start_time: u64, control: UnixStream) -> Subreaper {
-        Subreaper { pid, start_time, control, run: RefCell::default(), is_dismissed: Cell::new(false) }
+        Subreaper {
+            pid,
+            start_time,
+            control,
+            giving: Mutex::new(()),
+            run: RefCell::default(),
+            is_dismissed: Cell::new(false),
+        }
     }
 
     /// Whose program it runs, or what is left of one.
@@ -58,6 +71,7 @@ impl Subreaper {
             started: Cell::new(None),
             exit: Cell::new(None),
             gone: Cell::new(false),
+            has_said_all: Cell::new(false),
             changed: Notify::new(),
         });
         *self.run.borrow_mut() = Some(Rc::clone(&run));
@@ -66,8 +80,10 @@ impl Subreaper {
 
     /// Sends bytes, with descriptors beside the first of them.
     pub(crate) async fn give(&self, mut bytes: &[u8], mut descriptors: &[BorrowedFd<'_>]) -> io::Result<()> {
+        let _turn = self.giving.lock().await;
+        let mut control = OnDemand::new(self.control.as_fd(), Interest::WRITABLE);
         while !bytes.is_empty() {
-            let sent = self.control.async_io(Interest::WRITABLE, || send(&self.control, bytes, descriptors)).await?;
+            let sent = control.when_ready(|control| send(control, bytes, descriptors)).await?;
             bytes = &bytes[sent..];
             descriptors = &[];
         }
@@ -91,13 +107,13 @@ impl Subreaper {
         self.is_dismissed.get()
     }
 
-    /// Takes what it says; false when it is gone.
-    pub(crate) async fn hear(&self) -> bool {
-        let Some(words) = next_words(&self.control).await else { return false };
-        if let Some(run) = self.run.borrow().as_ref() {
+    /// Takes what it says of a program until nothing is left of that. One that cannot be heard is dismissed.
+    pub(crate) async fn hear(&self, run: &Run) {
+        let mut control = OnDemand::new(self.control.as_fd(), Interest::READABLE);
+        while !run.is_gone() {
+            let Some(words) = next_words(&mut control).await else { return self.dismiss() };
             words.into_iter().for_each(|word| run.take(word));
         }
-        true
     }
 
     /// It was reaped. What it had not ended itself has come to the host.
@@ -114,10 +130,10 @@ impl Subreaper {
 }
 
 /// `None` when the other end is closed.
-pub(crate) async fn next_words(control: &UnixStream) -> Option<Vec<Word>> {
+pub(crate) async fn next_words(control: &mut OnDemand<'_>) -> Option<Vec<Word>> {
     let mut bytes = [0; WORDS * Word::BYTES];
     // Each is written as a whole, and there is room for a whole number of them.
-    match control.async_io(Interest::READABLE, || Ok(read(control, &mut bytes)?)).await {
+    match control.when_ready(|control| Ok(read(control, &mut bytes)?)).await {
         Ok(length @ 1..) => Some(bytes[..length].as_chunks().0.iter().map(|word| Word::decode(*word)).collect()),
         Ok(_) | Err(_) => None,
     }
@@ -174,6 +190,17 @@ impl Run {
         }
     }
 
+    pub(crate) fn end_output(&self) {
+        self.has_said_all.set(true);
+        self.changed.notify_waiters();
+    }
+
+    pub(crate) async fn output_ended(&self) {
+        while !self.has_said_all.get() {
+            self.changed.notified().await;
+        }
+    }
+
     /// Waits a little, less when there is news of it.
     pub(crate) async fn look_again(&self, pause: &mut Duration) {
         let _ = timeout(*pause, self.changed.notified()).await;
@@ -184,3 +211,20 @@ impl Run {
 /// Between two looks while waiting for processes to go.
 pub(crate) const LOOK_MIN: Duration = Duration::from_millis(1);
 pub(crate) const LOOK_MAX: Duration = Duration::from_millis(50);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tokio::io::AsyncReadExt;
+
+    #[tokio::test(flavor = "current_thread")]
+    async fn several_wait_for_room_in_one_socket() {
+        let (control, theirs) = tokio::net::UnixStream::pair().unwrap();
+        let (template, mut theirs) = (Subreaper::new(Pid::INIT, 0, control.into_std().unwrap()), theirs);
+        let (first, second) = (vec![1; 4 << 20], vec![2; 4 << 20]);
+        let mut read = vec![0; first.len() + second.len()];
+        tokio::try_join!(template.give(&first, &[]), template.give(&second, &[]), theirs.read_exact(&mut read))
+            .unwrap();
+        assert!(read == [first, second].concat(), "each comes in one piece");
+    }
+}

@@ -5,18 +5,15 @@
 //! is left. When the host lets go it calls `terminate` for what is noted (leases 8); when it could not, the next host does, before its
 //! node joins (leases 10).
 
-use crate::addresses::{AttemptAddresses, HostAddresses};
 use crate::children::Owner;
-use crate::disks::HostDisks;
+use crate::equipment::Outfitter;
 use crate::outbox::Outbox;
-use crate::probes::NetworkProbes;
-use crate::process::{AttemptProcesses, Permit, Starter};
+use crate::process::{AttemptProcesses, Permit};
 use crate::reporter::AttemptReporter;
-use crate::services::{AttemptServices, HostServices};
 use host_proto::{start_from_wire, start_to_wire};
 use model::{GroupId, ResourceId};
 use prost::Message;
-use resource_types::{Context, Means, Start};
+use resource_types::Start;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -43,23 +40,16 @@ struct Note {
 pub(crate) struct Terminations {
     directory: PathBuf,
     noted: RefCell<BTreeMap<ResourceId, Note>>,
-    starter: Rc<Starter>,
-    addresses: Rc<HostAddresses>,
-    services: Rc<HostServices>,
+    outfitter: Outfitter,
     outbox: Rc<Outbox>,
 }
 
 impl Terminations {
     /// With what an earlier host has left.
-    pub(crate) fn load(
-        starter: Rc<Starter>,
-        addresses: Rc<HostAddresses>,
-        services: Rc<HostServices>,
-        outbox: Rc<Outbox>,
-    ) -> io::Result<Terminations> {
-        let directory = starter.node.state_dir.join(DIRECTORY);
+    pub(crate) fn load(outfitter: Outfitter, outbox: Rc<Outbox>) -> io::Result<Terminations> {
+        let directory = outfitter.starter.node.state_dir.join(DIRECTORY);
         let noted = RefCell::new(read_notes(&directory)?);
-        Ok(Terminations { directory, noted, starter, addresses, services, outbox })
+        Ok(Terminations { directory, noted, outfitter, outbox })
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -146,20 +136,9 @@ impl Terminations {
             return false;
         };
         let owner = Owner { resource, attempt: start.attempt };
-        let processes = Rc::new(AttemptProcesses::new(Rc::clone(&self.starter), owner, Permit::Always));
-        let addresses = Rc::new(AttemptAddresses::new(Rc::clone(&self.addresses), resource));
+        let processes = Rc::new(AttemptProcesses::new(Rc::clone(&self.outfitter.starter), owner, Permit::Always));
         let reporter = Rc::new(AttemptReporter::new(Rc::clone(&self.outbox), &start));
-        let node = Rc::clone(&self.starter.node);
-        let services = Rc::new(AttemptServices::new(Rc::clone(&self.services)));
-        let means = Means {
-            processes: Rc::clone(&processes) as _,
-            addresses,
-            services,
-            probes: Rc::new(NetworkProbes),
-            disks: Rc::new(HostDisks::new(Rc::clone(&self.starter.lease), Rc::default())),
-            names: Rc::clone(&self.addresses.names) as _,
-        };
-        let context = Context::new(start, node, means, reporter);
+        let context = self.outfitter.equip(start, Rc::clone(&processes), &reporter, Rc::default()).context;
         let outcome = tokio::time::timeout(limit, resource_type.terminate(&context)).await;
         processes.end().await;
         let why = match outcome {

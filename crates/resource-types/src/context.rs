@@ -89,7 +89,8 @@ impl Context {
     /// As [`Context::resource_directory`], which is made if there is none yet.
     pub fn make_resource_directory(&self) -> Result<PathBuf, String> {
         let directory = self.resource_directory();
-        match std::fs::create_dir_all(&directory) {
+        // Asked before each health check, and looking costs less than trying.
+        match if directory.is_dir() { Ok(()) } else { std::fs::create_dir_all(&directory) } {
             Ok(()) => Ok(directory),
             Err(error) => Err(format!("the directory {} cannot be made: {error}", directory.display())),
         }

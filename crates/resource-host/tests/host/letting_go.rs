@@ -77,6 +77,15 @@ fn group_bytes(number: u8) -> bytes::Bytes {
 }
 
 #[tokio::test(flavor = "current_thread")]
+async fn a_lease_that_was_never_cut_ends_too() {
+    let node = Node::new();
+    let host = Host::start_without_lease(&node, false).await;
+    let until = host.lease_ms(200);
+    assert_eq!(node.released().0.released.cause, ReleaseCause::LeaseEnded);
+    assert!(resource_host::boot_now() >= until);
+}
+
+#[tokio::test(flavor = "current_thread")]
 async fn at_the_end_of_the_lease_the_host_lets_go_by_itself() {
     let node = Node::new();
     let mut host = Host::start(&node).await;

@@ -3,6 +3,7 @@
 mod application_options;
 mod applications;
 mod checkpoints;
+mod checks;
 mod containers;
 mod hanging;
 mod letting_go;

@@ -140,7 +140,7 @@ impl OcfAgent {
             program: agent.path().display().to_string(),
             arguments: vec![action.word().to_owned()],
             directory,
-            environment: environment.concat(),
+            environment: environment.into_iter().flatten().collect(),
             receive_line: said.listen(remember_reason(context.log_lines(), Rc::clone(&given))),
             identity: Identity::default(),
         };

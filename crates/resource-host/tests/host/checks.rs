@@ -1,0 +1,56 @@
+//! Health checks that are made and read together.
+
+use crate::scripts::script;
+use crate::support::{Host, Node, eventually, status};
+use host_proto::host::Start;
+use std::fs;
+
+const CHECKED: u8 = 20;
+
+/// Scripts whose `is-alive` does this, many in the same moment.
+async fn checked_together(node: &Node, host: &mut Host, check: &str) {
+    let body = format!("test $1 = is-alive || exit 0; {check}");
+    for number in 1..=CHECKED {
+        let start = Start { looks_alive_ms: u32::MAX, is_alive_ms: 1_000, ..script(node, number, 1, &body) };
+        host.ask_start(start).await;
+    }
+    for number in 1..=CHECKED {
+        assert_eq!(status(&host.report(number).await), "online");
+    }
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn each_check_is_heard_for_its_own_resource() {
+    let node = Node::new();
+    let mut host = Host::start(&node).await;
+    checked_together(&node, &mut host, "test -e $D/sick || exit 0; echo $QUORATE_RESOURCE is sick >&2; exit 1").await;
+    fs::write(node.file("sick"), "").unwrap();
+    for number in 1..=CHECKED {
+        let report = host.report(number).await;
+        assert_eq!((status(&report), report.message.clone()), ("failed", format!("resource {number} is sick")));
+    }
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn a_check_may_say_more_than_a_pipe_holds() {
+    let node = Node::new();
+    let mut host = Host::start(&node).await;
+    let body = "test $1 = is-alive || exit 0; head -c 200000 /dev/zero >&2; printf '\\nthat was all\\n' >&2; exit 1";
+    host.bring_online(Start { is_alive_ms: 100, ..script(&node, 1, 1, body) }).await;
+    assert_eq!(host.report(1).await.message, "that was all");
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn a_stop_ends_checks_that_are_under_way() {
+    let node = Node::new();
+    let mut host = Host::start(&node).await;
+    checked_together(&node, &mut host, "echo $$ >> $D/checking; exec sleep 600").await;
+    eventually("the first one runs", || !node.text("checking").is_empty());
+    for number in 1..=CHECKED {
+        host.ask_stop(number, 1).await;
+    }
+    for number in 1..=CHECKED {
+        assert_eq!(status(&host.report(number).await), "offline");
+    }
+    node.expect_only_host_and_guard(host.pid());
+}
