@@ -107,6 +107,11 @@ impl Beats {
         None
     }
 
+    /// An answer has come over a link. It is not worth waking the event loop either.
+    pub fn keep_answer(&self, answer: Beat) {
+        self.lock().answers.insert(answer.from.node, answer);
+    }
+
     pub fn take_answers(&self) -> Vec<Message> {
         std::mem::take(&mut self.lock().answers).into_values().map(Message::from).collect()
     }
@@ -165,6 +170,14 @@ mod tests {
         assert!(beats.put(at(0), beat(1, 2, false), true).is_enough);
         assert_eq!(beats.take_answers(), [beat(2, 1, true).into()]);
         assert!(beats.take_answers().is_empty());
+    }
+
+    #[test]
+    fn an_answer_over_a_link_says_nothing_of_datagrams() {
+        let beats = Beats::default();
+        beats.keep_answer(beat(2, 1, true));
+        assert_eq!(beats.take_answers(), [beat(2, 1, true).into()]);
+        assert!(!beats.put(at(0), beat(1, 2, false), true).is_enough);
     }
 
     #[test]

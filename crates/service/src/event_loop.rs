@@ -77,6 +77,10 @@ pub struct Memory {
     /// What was published last.
     pub(crate) standing: (u64, Role, Option<VoterId>, bool),
     pub(crate) ended: Option<Ended>,
+    /// A heartbeat of the log has left since the last tick began.
+    pub(crate) has_beaten: bool,
+    /// The loop rests until the next heartbeat.
+    skips_a_tick: bool,
     pub(crate) watch: Watch,
     pub(crate) adapters: Adapters,
     pub(crate) unreached: Unreached,
@@ -100,12 +104,17 @@ impl EventLoop {
                 Err(RecvTimeoutError::Disconnected) => return Ended::Stopped,
             }
             let now = clock::boot_time();
-            if now >= next_tick {
-                // After a stall one tick is enough: a burst would make this node campaign against a living leader.
-                next_tick = now + self.rest();
+            let is_tick = now >= next_tick;
+            if is_tick {
+                self.memory.has_beaten = false;
                 events.push(Event::Tick);
             }
             self.step(events);
+            if is_tick {
+                self.memory.skips_a_tick = self.has_nothing_to_time();
+                // After a stall one tick is enough: a burst would make this node campaign against a living leader.
+                next_tick = now + self.rest();
+            }
             self.watch_hand_over(inbox);
             if let Some(ended) = self.memory.ended.take() {
                 self.host.close();
@@ -121,10 +130,16 @@ impl EventLoop {
         if follows { self.tick * FOLLOWERS_REST } else { self.tick * self.ticks_at_once() }
     }
 
-    /// Looking at all nodes of a large cluster is work, and its leader has to do nothing between two heartbeats.
     fn ticks_at_once(&self) -> u32 {
-        let leads_many = self.node.is_leader() && self.node.status().voters.learners.len() > VOTES_MOST;
-        if leads_many { HEARTBEAT_TICKS as u32 } else { 1 }
+        if self.memory.skips_a_tick { HEARTBEAT_TICKS as u32 } else { 1 }
+    }
+
+    /// Between two heartbeats a leader only has to time what the state waits for, and the silence of a voter for which a witness may stand in. In a large
+    /// cluster these wait too, because looking at all nodes is work.
+    fn has_nothing_to_time(&self) -> bool {
+        let voters = &self.node.status().voters;
+        let is_calm = self.node.state().next_due().is_none() && !voters.voters.iter().any(|voter| voter.is_extra());
+        self.node.is_leader() && (voters.learners.len() > VOTES_MOST || is_calm && self.memory.has_beaten)
     }
 
     pub(crate) fn step(&mut self, events: Vec<Event>) {

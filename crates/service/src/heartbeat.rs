@@ -125,7 +125,7 @@ struct Shared {
     news: AtomicU64,
     commit_index: AtomicU64,
     wake: OwnedFd,
-    beats: Beats,
+    beats: Arc<Beats>,
     contacts: Arc<Contacts>,
     /// For the next program.
     socket: UdpSocket,
@@ -145,7 +145,7 @@ impl Heartbeats {
             news: AtomicU64::new(0),
             commit_index: AtomicU64::new(0),
             wake,
-            beats: Beats::default(),
+            beats: Arc::default(),
             contacts: Arc::default(),
             socket: socket.try_clone()?,
         });
@@ -266,7 +266,11 @@ impl Heartbeats {
         taken.is_enough
     }
 
-    /// Answers to such heartbeats that have come since.
+    pub fn beats(&self) -> Arc<Beats> {
+        self.0.beats.clone()
+    }
+
+    /// Answers to heartbeats of the log that have come since.
     pub fn take_answers(&self) -> Vec<consensus::io::Message> {
         self.0.beats.take_answers()
     }

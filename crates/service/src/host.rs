@@ -320,7 +320,7 @@ impl Host {
     }
 
     pub fn send(&self, command: HostCommand, state: &State) {
-        let all_nodes_are_members = !state.misses_a_node();
+        let all_nodes_are_members = || !state.misses_a_node();
         self.say(match command {
             HostCommand::Start(mut spec) => {
                 if self.is_older {
@@ -328,12 +328,16 @@ impl Host {
                 }
                 ToHost::Start(start_to_wire(&spec))
             }
-            HostCommand::Stop { resource, attempt } => {
-                ToHost::Stop(wire::Stop { resource: id(resource), attempt: attempt.0, all_nodes_are_members })
-            }
-            HostCommand::Terminate { resource, attempt } => {
-                ToHost::Terminate(wire::Terminate { resource: id(resource), attempt: attempt.0, all_nodes_are_members })
-            }
+            HostCommand::Stop { resource, attempt } => ToHost::Stop(wire::Stop {
+                resource: id(resource),
+                attempt: attempt.0,
+                all_nodes_are_members: all_nodes_are_members(),
+            }),
+            HostCommand::Terminate { resource, attempt } => ToHost::Terminate(wire::Terminate {
+                resource: id(resource),
+                attempt: attempt.0,
+                all_nodes_are_members: all_nodes_are_members(),
+            }),
             HostCommand::Maintain { resource, attempt, on } => {
                 ToHost::Maintain(wire::Maintain { resource: id(resource), attempt: attempt.0, on })
             }

@@ -1,7 +1,7 @@
 //! The daemon: one event loop feeds the node's core and performs its effects.
 //!
 //! Threads: the event loop (this one decides nothing, it only carries), the lease machine's ([`heartbeat`]), two for the disk
-//! ([`disk`]), one that reads the resource host ([`host`]), and the asynchronous runtime for gRPC ([`api`], [`peers`]).
+//! ([`disk`]), one that reads the resource host ([`host`]), and the asynchronous runtime for gRPC ([`api`], [`peers`], [`from_peers`]).
 //!
 //! A service without a cluster waits in [`setup`] until it is made a node.
 //!
@@ -27,6 +27,7 @@ mod followed;
 mod force_quorum;
 mod foresight;
 mod forget;
+mod from_peers;
 mod hand_over;
 mod happened;
 mod heartbeat;

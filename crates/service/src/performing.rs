@@ -30,7 +30,9 @@ impl Shell for EventLoop {
     fn send(&mut self, message: Message) {
         let is_large = self.node.state().config().nodes.len() > VOTES_MOST;
         let rests = |beat: &Beat| is_large && beat.commit == self.node.status().last_index;
-        let beat = Beat::of(&message).filter(|beat| rests(beat) && self.peers.is_connected(beat.to.node));
+        let beat = Beat::of(&message);
+        self.memory.has_beaten |= beat.is_some_and(|beat| !beat.is_answer);
+        let beat = beat.filter(|beat| rests(beat) && self.peers.is_connected(beat.to.node));
         if !beat.is_some_and(|beat| self.heartbeats.carry(beat)) {
             self.peers.send(message);
         }

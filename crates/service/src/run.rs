@@ -9,6 +9,7 @@ use crate::event::{Event, Events};
 use crate::event_loop::{Ended, EventLoop, Memory};
 use crate::foresight::{self, Foresight};
 use crate::forget;
+use crate::from_peers::FromPeers;
 use crate::hand_over::{Inherited, Legacy};
 use crate::heartbeat::Heartbeats;
 use crate::host::{Host, HostSettings, RunningHost};
@@ -20,7 +21,7 @@ use crate::logging::{self, LogFormat};
 use crate::loss;
 use crate::machines::Machines;
 use crate::other_addresses::OtherAddresses;
-use crate::peers::{Forwarder, FromPeers, Peers, watch_links};
+use crate::peers::{Forwarder, Peers, watch_links};
 use crate::published::{self, Published};
 use crate::resource_log::ResourceLogs;
 use crate::settings::Settings;
@@ -266,7 +267,7 @@ fn start(opened: Opened, runtime: &Runtime, events: Events, stop: StopRequests) 
     let vault = Vault::new(life.me.node, life.instance, secret.clone(), router.clone());
     let witnesses = Witnesses::new(vault.clone(), runtime.handle().clone());
     let api = ClientApi {
-        router: router.clone(),
+        router,
         settings: life.settings.clone(),
         incarnation: life.identity.incarnation,
         contacts: heartbeats.contacts(),
@@ -276,17 +277,15 @@ fn start(opened: Opened, runtime: &Runtime, events: Events, stop: StopRequests) 
         hand_overs: node.hand_overs(),
         vault: vault.clone(),
         witnesses: witnesses.clone(),
-        logs: logs.clone(),
+        logs,
         validated: Recent::default(),
         foresight: Foresight::default(),
         missing_volumes: MissingVolumes::default(),
         web: Web::new(life.page.clone(), secret.ok().as_deref(), &life.settings.node_name),
         is_private: true,
     };
-    let (volumes, machines) = (Volumes::start(api.clone(), runtime), Machines::start(api.clone(), runtime));
-    let (zone, settings) = (keep_watch(runtime, &life, &api, happenings, described), life.settings.clone());
-    let from_peers = FromPeers { router, logs, settings, witnesses: witnesses.clone(), volumes, machines };
-    let service = life.peer_service(trust, from_peers);
+    let service = life.peer_service(trust, from_peers(&api, &heartbeats, runtime));
+    let zone = keep_watch(runtime, &life, &api, happenings, described);
     let beside = crate::listen::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
     let other_addresses = OtherAddresses::new(life.settings.peer_listen, service, beside, runtime.handle().clone());
     announce(&life, node.state());
@@ -308,6 +307,18 @@ fn start(opened: Opened, runtime: &Runtime, events: Events, stop: StopRequests) 
         tick: Duration::from_millis(timing::FIRST_TICK_MS),
         memory: Memory::default(),
     })
+}
+
+fn from_peers(api: &ClientApi, heartbeats: &Heartbeats, runtime: &Runtime) -> FromPeers {
+    FromPeers {
+        router: api.router.clone(),
+        logs: api.logs.clone(),
+        settings: api.settings.clone(),
+        witnesses: api.witnesses.clone(),
+        volumes: Volumes::start(api.clone(), runtime),
+        machines: Machines::start(api.clone(), runtime),
+        beats: heartbeats.beats(),
+    }
 }
 
 fn first_published(node: &Node) -> Published {
