@@ -127,16 +127,15 @@ async fn watch(
     let status = cluster.wait_for(MEASURED, |status| status.member).await?;
     let host = status.resource_host_pid;
     let guard = process::child_with_argument(host, "resource-guard").ok_or("no guard")?;
-    let leader = cluster.client(MEASURED).await?.nodes().await?.into_iter().find(|node| node.is_leader);
-    let leader = leader.ok_or("no leader")?;
-    let mut watched = vec![("service", status.pid), ("resource host", host), ("guard", guard)];
-    if leader.pid != status.pid {
-        watched.push(("service of the leader", leader.pid));
-    }
+    lead(cluster, status.pid).await?;
+    let follower = cluster.wait_for(0, |status| status.member).await?.pid;
+    let watched =
+        [("service", status.pid), ("resource host", host), ("guard", guard), ("service of a follower", follower)];
     for _ in 0..arguments.rounds {
         let cpu = || -> Option<Vec<Duration>> {
             let own = watched.iter().map(|(_, pid)| process::cpu_time(*pid));
-            own.chain([process::cpu_time_below(host, guard)]).collect()
+            let (subreapers, programs) = process::cpu_time_below(host, guard)?;
+            own.chain([Some(subreapers), Some(programs)]).collect()
         };
         let (begun, before) = (Instant::now(), cpu().ok_or("a process is gone")?);
         tokio::time::sleep(Duration::from_secs(arguments.seconds)).await;
@@ -144,7 +143,7 @@ async fn watch(
         let shares = before.iter().zip(&after).map(|(before, after)| after.saturating_sub(*before).as_secs_f64());
         let shares: Vec<f64> = shares.map(|used| 100.0 * used / elapsed.as_secs_f64()).collect();
         for ((who, pid), share) in watched.iter().zip(&shares) {
-            let is_service = *who == "service" || *who == "service of the leader";
+            let is_service = who.starts_with("service");
             let memory = process::memory(*pid).ok_or("a process is gone")?;
             results.add(&format!("{part} {who}: CPU"), CORE, demanded.service.filter(|_| is_service), *share);
             let limit = demanded.memory_mb.filter(|_| is_service);
@@ -152,7 +151,25 @@ async fn watch(
             results.add(&format!("{part} {who}: anonymous"), "MB", None, memory.anonymous_mb);
         }
         results.add(&format!("{part} service and resource host: CPU"), CORE, demanded.both, shares[0] + shares[1]);
-        results.add(&format!("{part} resources and their checks: CPU"), CORE, None, shares[watched.len()]);
+        results.add(&format!("{part} subreapers: CPU"), CORE, None, shares[watched.len()]);
+        results.add(&format!("{part} resources and their checks: CPU"), CORE, None, shares[watched.len() + 1]);
+    }
+    Ok(())
+}
+
+/// Makes the measured node the leader, which has the most to do.
+async fn lead(cluster: &Cluster, service: u32) -> Result<(), Failure> {
+    let client = cluster.client(MEASURED).await?;
+    let measured = client.nodes().await?.into_iter().find(|node| node.pid == service).ok_or("no such node")?;
+    if !measured.is_leader {
+        client.transfer_leader(&measured.name).await?;
+    }
+    let begun = Instant::now();
+    while !client.nodes().await?.iter().any(|node| node.pid == service && node.is_leader) {
+        if begun.elapsed() > ONLINE_LIMIT {
+            return Err(format!("{} does not become the leader", measured.name).into());
+        }
+        tokio::time::sleep(Duration::from_millis(100)).await;
     }
     Ok(())
 }

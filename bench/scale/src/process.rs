@@ -36,12 +36,19 @@ fn children(pid: u32) -> Option<Vec<u32>> {
     Some(list.split_whitespace().filter_map(|child| child.parse().ok()).collect())
 }
 
-/// Time on a processor of all that this process has started, but for one child, and of what that has started: what runs and what has ended.
-pub fn cpu_time_below(pid: u32, but: u32) -> Option<Duration> {
+/// Time on a processor of the children of this process that run, but for one; and of all that has ended below it.
+pub fn cpu_time_below(pid: u32, but: u32) -> Option<(Duration, Duration)> {
     let [_, ended] = times(pid)?;
+    let running: Vec<u32> = children(pid)?.into_iter().filter(|child| *child != but).collect();
     // One that ends now is missed until its parent has reaped it.
-    let running = children(pid)?.into_iter().filter(|child| *child != but).filter_map(times).flatten();
-    Some(ended + running.sum::<Duration>())
+    let reaped = running.iter().filter_map(|child| times(*child)).map(|[_, reaped]| reaped).sum::<Duration>();
+    Some((running.into_iter().filter_map(time_of_one_thread).sum(), ended + reaped))
+}
+
+/// Finer than [`times`], which would round a hundred processes down a hundred times.
+fn time_of_one_thread(pid: u32) -> Option<Duration> {
+    let text = std::fs::read_to_string(format!("/proc/{pid}/schedstat")).ok()?;
+    text.split_whitespace().next()?.parse().ok().map(Duration::from_nanos)
 }
 
 /// Of the process itself, and of its children that have ended (`proc_pid_stat(5)`).
