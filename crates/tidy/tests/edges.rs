@@ -105,6 +105,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ),
     // For tests and benches only, so no crate may have it as more than a dev-dependency.
     ("lab", &[]),
+    ("bench-chaos", &["quorate-client", "lab"]),
     ("state-fixture", &["model", "cluster-state"]),
     // As a newcomer writes it.
     ("roles", &["quorate-windows"]),
