@@ -527,7 +527,7 @@ pub mod peer_client {
             self.inner.streaming(req, path, codec).await
         }
         /// The memory of a virtual machine, brought to the node to which its group moves, and what that answers. The first frame says which machine, and has
-        /// no data. The answer opens when the machine can come.
+        /// no data. The answer opens when the machine can come. A later frame without data is answered by such a frame, when all before it was taken.
         pub async fn carry_machine(
             &mut self,
             request: impl tonic::IntoStreamingRequest<Message = super::MachineFrame>,
@@ -666,7 +666,7 @@ pub mod peer_server {
             + std::marker::Send
             + 'static;
         /// The memory of a virtual machine, brought to the node to which its group moves, and what that answers. The first frame says which machine, and has
-        /// no data. The answer opens when the machine can come.
+        /// no data. The answer opens when the machine can come. A later frame without data is answered by such a frame, when all before it was taken.
         async fn carry_machine(
             &self,
             request: tonic::Request<tonic::Streaming<super::MachineFrame>>,

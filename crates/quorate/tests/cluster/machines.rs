@@ -3,6 +3,7 @@
 
 use crate::support::{DEADLINE, DevRun, kill, run, stderr, wait_until};
 use rustix::process::Signal;
+use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
@@ -48,6 +49,28 @@ impl Machine {
     fn runs(&self) -> Sign {
         let before = self.signs().len();
         wait_until("the machine runs", DEADLINE, || self.signs().get(before + 10).copied())
+    }
+
+    /// Waits until so many copies have begun, and answers with the process on the target that takes the last one.
+    fn receiver(&self, copies: usize) -> u32 {
+        wait_until("its memory reaches the target", DEADLINE, || {
+            std::fs::read_to_string(self.file("receivers")).ok()?.lines().nth(copies - 1)?.parse().ok()
+        })
+    }
+
+    /// Lets the copy end, and expects the machine to go on running on n2.
+    fn arrives(&self) {
+        std::fs::remove_file(self.file("slow")).unwrap();
+        assert_eq!(self.settled()["owner"], "n2");
+        self.runs();
+        assert_eq!(gaps_ms(&self.signs()).len(), 1);
+    }
+
+    /// Its group, when the move has ended.
+    fn settled(&self) -> Value {
+        wait_until("the move has ended", DEADLINE, || {
+            self.dev.try_json(&["group", "show", "Mail"]).filter(|group| group["state"] == "Online")
+        })
     }
 
     fn file(&self, name: &str) -> PathBuf {
@@ -126,7 +149,7 @@ fn copied(dir: &Path) -> (Machine, Sign) {
     std::fs::write(machine.file("slow"), "").unwrap();
     machine.dev.json(&["--no-wait", "group", "move", "Mail", "n2"]);
     assert_eq!(machine.dev.json(&["group", "show", "Mail"])["state"], "Pending");
-    machine.runs();
+    machine.receiver(1);
     (machine, begun)
 }
 
@@ -159,8 +182,7 @@ fn a_machine_runs_on_when_its_target_is_lost_while_it_is_copied() {
         let service = machine.dev.service_pid("n2");
         kill(service, how);
         std::fs::remove_file(machine.file("slow")).unwrap();
-        let is_online = || machine.dev.try_json(&["group", "show", "Mail"]).filter(|group| group["state"] == "Online");
-        wait_until("the move has ended", DEADLINE, is_online);
+        machine.settled();
         machine.runs();
         let gaps = gaps_ms(&machine.signs());
         println!("it stood still for {gaps:?} ms");
@@ -175,16 +197,20 @@ fn a_machine_runs_on_when_its_target_is_lost_while_it_is_copied() {
 fn a_machine_goes_to_its_target_while_both_services_are_replaced() {
     let dir = tempfile::tempdir().unwrap();
     let (machine, _) = copied(dir.path());
-    for node in ["node1", "node2"] {
+    for (node, copies) in [("node1", 2), ("node2", 3)] {
         let socket = machine.dev.dir.join(node).join("quorate.sock");
         let output = run(&["--cluster", &socket.display().to_string(), "node", "hand-over"]);
         assert!(output.status.success(), "{}", stderr(&output));
+        machine.receiver(copies);
     }
-    std::fs::remove_file(machine.file("slow")).unwrap();
-    let group = wait_until("it has arrived", DEADLINE, || {
-        machine.dev.try_json(&["group", "show", "Mail"]).filter(|group| group["state"] == "Online")
-    });
-    assert_eq!(group["owner"], "n2");
-    machine.runs();
-    assert_eq!(gaps_ms(&machine.signs()).len(), 1);
+    machine.arrives();
+}
+
+#[test]
+fn a_copy_begins_anew_when_the_process_that_takes_it_ends() {
+    let dir = tempfile::tempdir().unwrap();
+    let (machine, _) = copied(dir.path());
+    kill(machine.receiver(1), Signal::KILL);
+    machine.receiver(2);
+    machine.arrives();
 }

@@ -6,6 +6,7 @@
 mod needs;
 mod source;
 mod target;
+mod way;
 
 use crate::api::ClientApi;
 use cluster_state::State;

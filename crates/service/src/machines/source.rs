@@ -1,8 +1,9 @@
 //! The node that has the machine. QEMU copies the memory while the machine runs, pauses the machine when little is missing, and waits. When the cluster
 //! has had the resource taken offline, the rest follows. The resource host sees how that ends, and reports it.
 
+use super::way::{LOST, NO_ANSWER, Way};
 use super::{Machines, by_way_of, capabilities, converse, needs, order};
-use crate::carried::{self, FRAMES};
+use crate::carried::FRAMES;
 use crate::peers::fresh_request_id;
 use bytes::Bytes;
 use cluster_state::State;
@@ -16,13 +17,14 @@ use serde_json::Value;
 use std::convert::Infallible;
 use std::future::pending;
 use std::time::Duration;
-use tokio::net::{UnixListener, UnixStream};
+use tokio::net::UnixListener;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, timeout};
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::{Code, Streaming};
+use tonic::Streaming;
 
-/// A connection that was lost, or a service that was replaced, is no reason to shut a machine down.
+/// A connection that was lost, or a service that was replaced, is no reason to shut a machine down. Neither is one refusal: a target that has just started
+/// lacks its lease and its volumes for a moment.
 const TRIES: u32 = 4;
 const TRY_AGAIN: Duration = Duration::from_secs(1);
 const AWAY_LIMIT: Duration = Duration::from_secs(5);
@@ -100,12 +102,14 @@ impl Machines {
     }
 
     async fn copy(&self, id: ResourceId, migration: Migration) -> Result<Infallible, Problem> {
+        let folder = self.folder(id);
+        // The service that was here before may have begun a copy, whose way has ended with it.
+        order(&folder, CANCEL).await;
         if !self.is_copying(id, migration) {
-            // It was handed over when its way was lost, with the service that was here before or with the connection. The host shuts it down.
-            order(&self.folder(id), CANCEL).await;
+            // It was being handed over when its way was lost. The host shuts it down.
             return pending().await;
         }
-        let folder = self.folder(id);
+        self.until(|state| state.active_incarnation(migration.to).is_some()).await;
         let socket = folder.join(MACHINE_MEMORY);
         let mut machine = converse(&folder).await?;
         let (needs, marks) = needs::of(&mut machine).await?;
@@ -116,16 +120,14 @@ impl Machines {
         drop(marks);
         machine.ask(&capabilities(&["pause-before-switchover", "return-path", "auto-converge"])).await?;
         machine.ask(&by_way_of("migrate", &socket)).await?;
+        let (way, carrying) = Way::out_of(listener, frames, answers);
         let carrying = async {
-            if let Ok((memory, _)) = listener.accept().await {
-                carry(memory, frames, answers).await;
-            }
-            // What that means is known to QEMU.
+            carrying.await;
             pending().await
         };
         tokio::select! {
             never = carrying => never,
-            ended = self.lead(&mut machine, id, migration) => ended,
+            ended = self.lead(&mut machine, way, id, migration) => ended,
         }
     }
 
@@ -135,7 +137,7 @@ impl Machines {
         id: ResourceId,
         migration: Migration,
         needs: String,
-    ) -> Result<(mpsc::Sender<MachineFrame>, Streaming<MachineFrame>), Problem> {
+    ) -> Result<(mpsc::Sender<MachineFrame>, Streaming<MachineFrame>), String> {
         let (frames, outgoing) = mpsc::channel(FRAMES);
         let first = MachineFrame {
             resource: Bytes::copy_from_slice(&id.0.0),
@@ -147,26 +149,26 @@ impl Machines {
         // There is room for it.
         drop(frames.try_send(first));
         let asked = self.api.router.forwarder.carry_machine(migration.to, ReceiverStream::new(outgoing));
-        match timeout(TARGET_LIMIT, asked).await {
-            Ok(Ok(answers)) => Ok((frames, answers)),
-            Ok(Err(status)) => {
-                let lasts = matches!(status.code(), Code::FailedPrecondition | Code::Unimplemented);
-                Err(Problem { why: status.message().to_owned(), lasts })
-            }
-            Err(_) => Err(Problem::from("the other node does not answer".to_owned())),
-        }
+        let answers = timeout(TARGET_LIMIT, asked).await.map_err(|_| NO_ANSWER)?;
+        Ok((frames, answers.map_err(|status| status.message().to_owned())?))
     }
 
     /// From the first byte to the last.
     async fn lead(
         &self,
         machine: &mut Conversation,
+        mut way: Way,
         id: ResourceId,
         migration: Migration,
     ) -> Result<Infallible, Problem> {
         while status(machine).await? != "pre-switchover" {
+            if way.is_lost() {
+                return Err(Problem::from(LOST.to_owned()));
+            }
             sleep(LOOK_AGAIN).await;
         }
+        // From here on a lost way shuts the machine down.
+        way.confirm().await?;
         self.tell(id, migration, "").await;
         let stops = |facts: &ResourceRuntime| facts.state == ResourceState::OfflinePending;
         self.until(|state| state.resource_runtime(id).is_some_and(stops)).await;
@@ -208,16 +210,8 @@ async fn status(machine: &mut Conversation) -> Result<String, Problem> {
     match text("status").as_str() {
         "failed" | "cancelled" => {
             let why = text("error-desc");
-            let why = if why.is_empty() { "the connection to the other node was lost".to_owned() } else { why };
-            Err(Problem::from(why))
+            Err(Problem::from(if why.is_empty() { LOST.to_owned() } else { why }))
         }
         status => Ok(status.to_owned()),
     }
-}
-
-/// Both ways, until both ends have closed them: QEMU waits for the other one to say that it has everything.
-async fn carry(memory: UnixStream, frames: mpsc::Sender<MachineFrame>, answers: Streaming<MachineFrame>) {
-    let (said, heard) = memory.into_split();
-    let frame = |data| MachineFrame { data, ..MachineFrame::default() };
-    tokio::join!(carried::send(said, frames, frame), carried::hear(answers, heard, |frame| frame.data));
 }

@@ -1,14 +1,12 @@
 //! The node to which the machine goes. Its resource host starts a QEMU that runs nothing, and this brings the memory there.
 
-use super::{Machines, by_way_of, capabilities, converse, needs, order};
-use crate::carried::{self, FRAMES};
+use super::{Machines, by_way_of, capabilities, converse, needs, order, way};
 use host_proto::start_to_wire;
 use model::{Attempt, Guid, NodeId, ResourceId};
 use peer_proto::peer::MachineFrame;
 use resource_types::MACHINE_MEMORY;
 use std::time::Duration;
 use tokio::net::UnixStream;
-use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tokio_stream::{Stream, StreamExt};
 use tonic::Status;
@@ -33,18 +31,13 @@ impl Machines {
         self.api.router.controls.receive(start_to_wire(&start)).await.map_err(Status::failed_precondition)?;
         match self.open(id, &first.needs, start.text("Options")).await {
             Ok(memory) => {
-                let (answers, receiver) = mpsc::channel(FRAMES);
+                let (answers, carrying) = way::into(memory, frames);
                 let machines = self.clone();
                 tokio::spawn(async move {
-                    let (said, heard) = memory.into_split();
-                    let frame = |data| Ok(MachineFrame { data, ..MachineFrame::default() });
-                    tokio::join!(
-                        carried::hear(frames, heard, |frame: MachineFrame| frame.data),
-                        carried::send(said, answers, frame)
-                    );
+                    carrying.await;
                     machines.discard_unless_it_came(id, attempt).await;
                 });
-                Ok(receiver)
+                Ok(answers)
             }
             Err(status) => {
                 order(&self.folder(id), QUIT).await;
