@@ -17,6 +17,7 @@ use crate::libraries::{self, AttemptLibrary, LibraryHosts};
 use crate::monitor::{Monitor, Order, Over};
 use crate::names::HostNames;
 use crate::outbox::Outbox;
+use crate::polling::Tally;
 use crate::process::{Starter, no_lease};
 use crate::receivers::Receiver;
 use crate::reporter::{AttemptReporter, Status};
@@ -92,9 +93,9 @@ async fn serve() -> io::Result<()> {
         let outbox = Rc::clone(&outbox);
         async move { outbox.deliver(writing).await }
     });
-    spawn_local(reap_children(Rc::clone(&host.starter.children), signal(SignalKind::child())?));
+    spawn_local(reap_children(Rc::clone(&host.outfitter.starter.children), signal(SignalKind::child())?));
     spawn_local({
-        let lease = Rc::clone(&host.starter.lease);
+        let lease = Rc::clone(&host.outfitter.starter.lease);
         async move { lease.follow().await }
     });
     let cause = host.serve_until_end(&mut reader).await;
@@ -162,9 +163,6 @@ struct Record {
 }
 
 pub(crate) struct Host {
-    pub(crate) starter: Rc<Starter>,
-    pub(crate) addresses: Rc<HostAddresses>,
-    pub(crate) services: Rc<HostServices>,
     pub(crate) outfitter: Outfitter,
     libraries: Rc<LibraryHosts>,
     pub(crate) outbox: Rc<Outbox>,
@@ -227,18 +225,11 @@ impl Host {
         let services = HostServices::new(Rc::clone(&lease), Rc::clone(&children), Rc::clone(&node), Rc::clone(&outbox));
         let services = Rc::new(services);
         let (file_limit, shared) = (raise_file_limit(), SharedPrograms::default());
-        let starter = Rc::new(Starter { lease, children, node, file_limit, shared, unheard: Rc::default() });
+        let starter = Rc::new(Starter { lease, children, node, file_limit, shared, unheard: Tally::default() });
         let libraries = Rc::new(LibraryHosts::new(Rc::clone(&starter), Rc::clone(&outbox)));
-        let outfitter = Outfitter {
-            starter: Rc::clone(&starter),
-            addresses: Rc::clone(&addresses),
-            services: Rc::clone(&services),
-        };
+        let outfitter = Outfitter { starter, addresses, services };
         let terminations = Terminations::load(outfitter.clone(), Rc::clone(&outbox))?;
         let mut host = Host {
-            starter,
-            addresses,
-            services,
             outfitter,
             libraries,
             outbox,
@@ -293,8 +284,8 @@ impl Host {
     }
 
     async fn serve_messages(&mut self, reader: &mut Reader) -> Result<ReleaseCause, Unable> {
-        let lease = Rc::clone(&self.starter.lease);
-        let children = Rc::clone(&self.starter.children);
+        let lease = Rc::clone(&self.outfitter.starter.lease);
+        let children = Rc::clone(&self.outfitter.starter.children);
         loop {
             tokio::select! {
                 biased;
@@ -320,7 +311,7 @@ impl Host {
                     died?;
                     self.outbox.say("the guard has died; another one is started");
                     children.replace_guard(lease.until())?;
-                    self.addresses.keeper().tell_guard(children.guard_pipe()?);
+                    self.outfitter.addresses.keeper().tell_guard(children.guard_pipe()?);
                 }
                 Some(ended) = self.monitors.join_next() => {
                     // A broken invariant: the host dies, and its guard ends what it ran.
@@ -363,7 +354,7 @@ impl Host {
                 }
             }
             Some(to_host::Message::Receive(asked)) => self.receive(asked).map_err(Misunderstood::Message)?,
-            Some(to_host::Message::NameServer(server)) => self.addresses.names.take_server(server),
+            Some(to_host::Message::NameServer(server)) => self.outfitter.addresses.names.take_server(server),
             Some(to_host::Message::CutLease(cut)) => self.cut_lease(BootTime(cut.until_ns)),
             Some(to_host::Message::Finish(_)) => self.handle_finish(),
             // From a later version; it does not concern this one.
@@ -397,7 +388,7 @@ impl Host {
 
     /// The service hears of it when the guard and the gates keep to it too. Otherwise the later end stands.
     fn cut_lease(&self, until: BootTime) {
-        let (starter, addresses) = (Rc::clone(&self.starter), Rc::clone(&self.addresses));
+        let Outfitter { starter, addresses, .. } = self.outfitter.clone();
         let outbox = Rc::clone(&self.outbox);
         spawn_local(async move {
             if starter.lease.cut(until).is_ok() && addresses.keeper().follow().await.is_ok() {
@@ -472,7 +463,7 @@ impl Host {
             refused: None,
         };
         self.records.insert(start.resource, record);
-        if !self.starter.lease.held() || self.finishing.is_some() {
+        if !self.outfitter.starter.lease.held() || self.finishing.is_some() {
             reporter.report_failed(&no_lease(), true);
             over.set();
             return;

@@ -1,7 +1,9 @@
 //! The end of a host: everything is killed, what runs elsewhere is terminated, nothing is ever started again, and then the peers are
 //! told (leases 8).
 
+use crate::equipment::Outfitter;
 use crate::host::{Host, Reader};
+use crate::process::Starter;
 use crate::process::no_lease;
 use crate::released::{self, SignedReleased};
 use crate::reporter::AttemptReporter;
@@ -23,15 +25,15 @@ const REFUSALS_MAX: u32 = 20;
 
 /// Ends when nothing is left and the peers were told for long enough, or were heard to know it.
 pub(crate) async fn let_go(mut host: Host, cause: ReleaseCause, reader: &mut Reader) {
-    let children = Rc::clone(&host.starter.children);
-    host.starter.lease.give_up();
+    let Outfitter { starter, addresses, services } = host.outfitter.clone();
+    let Starter { children, lease, node, .. } = &*starter;
+    lease.give_up();
     children.tell_guard_letting_go();
     // Dropped before they run again.
     host.monitors.abort_all();
     host.stop_preparing();
     // The gates shut first; nothing waits for the other.
-    let state_dir = &host.starter.node.state_dir;
-    tokio::join!(host.addresses.end(), host.services.end(), volumes::abandon(state_dir), children.end_everything());
+    tokio::join!(addresses.end(), services.end(), volumes::abandon(&node.state_dir), children.end_everything());
     let mut left = BTreeSet::new();
     if !host.terminations.is_empty() {
         children.tell_guard_terminating();
@@ -43,8 +45,8 @@ pub(crate) async fn let_go(mut host: Host, cause: ReleaseCause, reader: &mut Rea
     children.dismiss_guard();
     let epoch_of = |group: &GroupId, epoch: &Epoch| if left.contains(group) { NOT_RELEASED } else { *epoch };
     let released = Released {
-        node: host.starter.node.id,
-        incarnation: host.starter.node.incarnation,
+        node: node.id,
+        incarnation: node.incarnation,
         cause,
         groups: host.groups.iter().map(|(group, epoch)| (*group, epoch_of(group, epoch))).collect(),
     };
@@ -55,7 +57,7 @@ pub(crate) async fn let_go(mut host: Host, cause: ReleaseCause, reader: &mut Rea
         () = refuse_starts(&host, reader) => {}
     }
     // It answers when the gates are gone from the kernel.
-    let _ = host.addresses.keeper().follow().await;
+    let _ = addresses.keeper().follow().await;
 }
 
 /// Answers starts that come too late. Ends when the service says Finish (again): it needs no more.

@@ -3,6 +3,7 @@
 
 use crate::clock::boot_now;
 use model::BootTime;
+use std::rc::Rc;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -48,6 +49,21 @@ impl Unread {
     /// Until so many checks that were started together can be over. A few are heard nearly at once.
     pub(crate) fn until(self, checks: usize) -> Instant {
         self.due + UNREAD_FOR_EACH.saturating_mul(checks.try_into().unwrap_or(u32::MAX)).min(self.longest)
+    }
+}
+
+/// Counts what is under way, however that ends.
+#[derive(Default)]
+pub(crate) struct Tally(Rc<()>);
+
+impl Tally {
+    /// Until the answer is dropped.
+    pub(crate) fn one_more(&self) -> impl Drop {
+        Rc::clone(&self.0)
+    }
+
+    pub(crate) fn count(&self) -> usize {
+        Rc::strong_count(&self.0) - 1
     }
 }
 

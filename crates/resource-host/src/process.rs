@@ -7,7 +7,7 @@ use crate::identity;
 use crate::job;
 use crate::lease::Lease;
 use crate::output::Output;
-use crate::polling::Unread;
+use crate::polling::{Tally, Unread};
 use crate::procfs;
 use crate::shared_programs::{Part, SharedPrograms, UsedPart};
 use crate::subreaper_link::{LOOK_MIN, Run, Subreaper};
@@ -37,8 +37,8 @@ pub(crate) struct Starter {
     /// The soft limit of open files that applications get; the host raised its own.
     pub(crate) file_limit: Option<u64>,
     pub(crate) shared: SharedPrograms,
-    /// Held by each health check of which nothing was heard yet.
-    pub(crate) unheard: Rc<()>,
+    /// The health checks of which nothing was heard yet.
+    pub(crate) unheard: Tally,
 }
 
 /// When processes may be started.
@@ -113,7 +113,7 @@ impl AttemptProcesses {
         // From here on dropping the process kills it.
         let process = HostedProcess::new(self.owner, subreaper);
         let (output, theirs) = Output::new(Rc::clone(&command.receive_line)).map_err(cannot)?;
-        let _unheard = unread.map(|_| Rc::clone(&self.starter.unheard));
+        let _unheard = unread.map(|_| self.starter.unheard.one_more());
         if unread.is_some() {
             // The program competes with the host, which first prepares the other checks that are due.
             yield_now().await;
@@ -122,7 +122,7 @@ impl AttemptProcesses {
         self.require_lease()?;
         process.subreaper.give(&job, &theirs.each_ref().map(AsFd::as_fd)).await.map_err(cannot)?;
         drop((job, theirs));
-        let heard_from = unread.map(|unread| unread.until(Rc::strong_count(&self.starter.unheard) - 1));
+        let heard_from = unread.map(|unread| unread.until(self.starter.unheard.count()));
         process.follow(Rc::clone(&self.starter.children), output, heard_from);
         match process.run.started().await {
             Ok(()) => Ok(Box::new(process)),

@@ -77,7 +77,7 @@ impl Host {
             Some(receiver) => Rc::clone(&receiver.processes),
             None => {
                 let owner = Owner { resource: start.resource, attempt: start.attempt };
-                Rc::new(AttemptProcesses::new(Rc::clone(&self.starter), owner, Permit::Lease))
+                Rc::new(AttemptProcesses::new(Rc::clone(&self.outfitter.starter), owner, Permit::Lease))
             }
         }
     }
