@@ -138,8 +138,8 @@ impl EventLoop {
     /// cluster these wait too, because looking at all nodes is work.
     fn has_nothing_to_time(&self) -> bool {
         let voters = &self.node.status().voters;
-        let is_calm = self.node.state().next_due().is_none() && !voters.voters.iter().any(|voter| voter.is_extra());
-        self.node.is_leader() && (voters.learners.len() > VOTES_MOST || is_calm && self.memory.has_beaten)
+        let is_calm = || self.node.state().next_due().is_none() && !voters.voters.iter().any(|voter| voter.is_extra());
+        self.node.is_leader() && (voters.learners.len() > VOTES_MOST || self.memory.has_beaten && is_calm())
     }
 
     pub(crate) fn step(&mut self, events: Vec<Event>) {
