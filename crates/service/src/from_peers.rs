@@ -1,14 +1,11 @@
 //! What other nodes send to this one, and which of it they may.
 
-use crate::api::{self, Router};
+use crate::api::{self, ClientApi};
 use crate::beats::Beats;
 use crate::event::{Event, Events};
 use crate::machines::Machines;
-use crate::resource_log::ResourceLogs;
-use crate::settings::Settings;
 use crate::validate::Machine;
 use crate::volumes::Volumes;
-use crate::witness::Witnesses;
 use cluster_state::command::{LogCommand, MemberCommand, VaultCommand};
 use cluster_state::outcome::Reply;
 use consensus::Beat;
@@ -24,10 +21,7 @@ use transport::{MachineAnswers, PeerHandler, ResourceLog, VolumeAnswers};
 
 /// Takes messages of the log, and commands because it leads, or did.
 pub struct FromPeers {
-    pub router: Router,
-    pub logs: ResourceLogs,
-    pub settings: Arc<Settings>,
-    pub witnesses: Witnesses,
+    pub api: ClientApi,
     pub volumes: Volumes,
     pub machines: Machines,
     pub beats: Arc<Beats>,
@@ -36,7 +30,7 @@ pub struct FromPeers {
 #[tonic::async_trait]
 impl PeerHandler for FromPeers {
     fn called(&self, by: VoterId, is_member: bool) {
-        self.router.events.input(Input::Called { by, is_member });
+        self.api.router.events.input(Input::Called { by, is_member });
     }
 
     fn deliver(&self, message: Message) {
@@ -44,21 +38,23 @@ impl PeerHandler for FromPeers {
             return self.beats.keep_answer(answer);
         }
         if message.snapshot.is_none() {
-            return self.router.events.input(Input::Message(message));
+            return self.api.router.events.input(Input::Message(message));
         }
-        let events = self.router.events.clone();
+        let events = self.api.router.events.clone();
         tokio::task::spawn_blocking(move || deliver_snapshot(message, &events));
     }
 
     async fn forward(&self, from: VoterId, request: Request, command: LogCommand) -> Forwarded {
         match speaker(&command) {
-            Speaker::Anybody => self.router.execute_here(request, command).await,
-            Speaker::Holder(node) if node == from.node || self.router.latest.get().state.node_keys(node).is_none() => {
-                self.router.execute_here(request, command).await
+            Speaker::Anybody => self.api.router.execute_here(request, command).await,
+            Speaker::Holder(node)
+                if node == from.node || self.api.router.latest.get().state.node_keys(node).is_none() =>
+            {
+                self.api.router.execute_here(request, command).await
             }
             Speaker::Node(node) if node == from.node => {
                 // Without an answer: it is said again until the state shows it.
-                self.router.events.send(Event::Input(Input::Proposal(command)));
+                self.api.router.events.send(Event::Input(Input::Proposal(command)));
                 Forwarded::Answered(Ok(Reply::Done))
             }
             Speaker::Node(_) | Speaker::Holder(_) | Speaker::Leader => {
@@ -69,19 +65,21 @@ impl PeerHandler for FromPeers {
     }
 
     fn has_evicted(&self, voter: VoterId) -> bool {
-        self.router.latest.get().state.has_evicted(voter)
+        self.api.router.latest.get().state.has_evicted(voter)
     }
 
     fn has_left_behind(&self, cluster: Guid) -> bool {
-        self.router.latest.get().state.has_left_behind(cluster)
+        self.api.router.latest.get().state.has_left_behind(cluster)
     }
 
     async fn validate(&self, asked: ValidateRequest) -> ValidateReply {
-        Machine::of(&self.settings, &self.router.latest.get(), &self.witnesses).examine(asked.only_facts).await
+        Machine::of(&self.api.settings, &self.api.router.latest.get(), &self.api.witnesses)
+            .examine(asked.only_facts)
+            .await
     }
 
     async fn disks(&self) -> DisksReply {
-        api::disks::of_this_node(self.settings.node_name.clone()).await
+        api::disks::of_this_node(self.api.settings.node_name.clone()).await
     }
 
     async fn volumes(&self) -> VolumesReply {
@@ -89,7 +87,7 @@ impl PeerHandler for FromPeers {
     }
 
     async fn control_resource(&self, asked: ControlResourceRequest) -> ControlResourceReply {
-        api::resource_control::answer_here(&self.router, asked).await
+        api::resource_control::answer_here(&self.api.router, asked).await
     }
 
     async fn carry_volume(
@@ -109,15 +107,15 @@ impl PeerHandler for FromPeers {
     }
 
     fn resource_log(&self, asked: ResourceLogRequest) -> ResourceLog {
-        api::resource_log::of_this_node(&self.logs, self.settings.node_name.clone(), &asked)
+        api::resource_log::of_this_node(&self.api.logs, self.api.settings.node_name.clone(), &asked)
     }
 
     async fn transfer_leadership(&self, to: NodeId) -> Forwarded {
-        let status = self.router.latest.get().status.clone();
+        let status = self.api.router.latest.get().status.clone();
         if status.role != Role::Leader {
             return Forwarded::NotLeader(status.leader);
         }
-        self.router.events.input(Input::TransferLeadership { to });
+        self.api.router.events.input(Input::TransferLeadership { to });
         Forwarded::Answered(Ok(Reply::Done))
     }
 }

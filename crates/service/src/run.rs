@@ -311,10 +311,7 @@ fn start(opened: Opened, runtime: &Runtime, events: Events, stop: StopRequests) 
 
 fn from_peers(api: &ClientApi, heartbeats: &Heartbeats, runtime: &Runtime) -> FromPeers {
     FromPeers {
-        router: api.router.clone(),
-        logs: api.logs.clone(),
-        settings: api.settings.clone(),
-        witnesses: api.witnesses.clone(),
+        api: api.clone(),
         volumes: Volumes::start(api.clone(), runtime),
         machines: Machines::start(api.clone(), runtime),
         beats: heartbeats.beats(),

@@ -79,7 +79,7 @@ impl StandIn {
         let witnesses = Witnesses::new(vault.clone(), runtime.handle().clone());
         let logs = ResourceLogs::start(&settings.state_dir, latest.clone());
         let api = ClientApi {
-            router: router.clone(),
+            router,
             settings: settings.clone(),
             incarnation: Incarnation(1),
             contacts: Arc::new(Contacts::default()),
@@ -88,8 +88,8 @@ impl StandIn {
             started: boot_time(),
             hand_overs: 0,
             vault,
-            witnesses: witnesses.clone(),
-            logs: logs.clone(),
+            witnesses,
+            logs,
             validated: Recent::default(),
             foresight: Foresight::default(),
             missing_volumes: MissingVolumes::default(),
@@ -99,7 +99,7 @@ impl StandIn {
         let socket = settings.socket.clone();
         let Listeners { unix, client, peer, .. } = Listeners::bind(&settings, None)?;
         let (volumes, machines) = (Volumes::new(api.clone()), Machines::new(api.clone()));
-        let from_peers = FromPeers { router, logs, settings, witnesses, volumes, machines, beats: Arc::default() };
+        let from_peers = FromPeers { api: api.clone(), volumes, machines, beats: Arc::default() };
         let service = PeerService::new(ME, instance, trust, Arc::new(from_peers));
         crate::listen::serve(&runtime, unix, client, peer, api, service, &events)?;
         drop(on_runtime);
