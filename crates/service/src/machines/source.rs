@@ -167,7 +167,7 @@ impl Machines {
             }
             sleep(LOOK_AGAIN).await;
         }
-        // From here on a lost way shuts the machine down.
+        // Once the cluster is told, a lost way shuts the machine down.
         way.confirm().await?;
         self.tell(id, migration, "").await;
         let stops = |facts: &ResourceRuntime| facts.state == ResourceState::OfflinePending;
