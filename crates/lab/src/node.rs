@@ -17,7 +17,8 @@ use std::time::Duration;
 const DEADLINE: Duration = Duration::from_secs(10);
 
 /// A node of the lab, on or off. Its `/etc`, `/var/lib` and `/var/log` start as the host's, and what is written there is its own
-/// and outlives [`crate::Lab::power_off`]; `/run` and `/dev/shm` are empty at each start. Everything else is the host's.
+/// and outlives [`crate::Lab::power_off`]; `/run` and `/dev/shm` are empty at each start. Everything else is the host's, whose
+/// root file system it can only read, except for the temporary folder.
 #[derive(Debug)]
 pub struct Node {
     name: &'static str,

@@ -122,6 +122,16 @@ fn each_node_has_files_of_its_own_that_outlive_its_power() {
     }
 }
 
+#[test]
+fn a_node_writes_nothing_to_the_host_but_temporary_files() {
+    let Some(lab) = Lab::new_or_skip() else { return };
+    let refused = lab.node("n1").run("mkdir", &["/written-in-a-lab"]).unwrap_err().to_string();
+    assert!(refused.contains("Read-only file system"), "{refused}");
+    let shared = lab.folder().join("shared");
+    lab.node("n1").run("touch", &[shared.to_str().unwrap()]).unwrap();
+    assert!(shared.exists());
+}
+
 const KILLED: &str = "QUORATE_LAB_TEST_KILLED";
 
 /// Run by the test below in another process, and never ends by itself there.

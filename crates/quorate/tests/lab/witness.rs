@@ -5,10 +5,12 @@ use crate::failover::{GAP_MS, fails_over_either_way, start_again};
 use lab::quorate::{Address, Profile, witness_is_free};
 use lab::{Cut, Health, Traffic, monotonic_ns, wait};
 use serde_json::Value as Json;
+use std::path::Path;
 use std::time::Duration;
 
 /// Where all nodes have the disk that is the share.
-const SHARE: &str = "/srv/witness";
+const SHARE: &str = "/var/lib/witness";
+const BACKUP: &str = "/var/lib/witness-backup";
 /// A leader looks at a witness that it does not need each minute.
 const NOTICED: Duration = Duration::from_secs(150);
 
@@ -43,6 +45,13 @@ fn quorum(served: &Served) -> Option<Json> {
 
 fn wait_until_it_votes(served: &Served) {
     wait::until("the witness votes", NOTICED, || (quorum(served)?["witness"]["votes"] == true).then_some(()));
+}
+
+/// Only then may the share be restored (witness 8).
+fn wait_until_it_is_free(served: &Served) {
+    wait_until_it_votes(served);
+    let share = format!("/proc/{}/root{SHARE}", served.lab.node("n1").pid().expect("it is on"));
+    wait::until("the witness's vote is free", DEADLINE, || witness_is_free(Path::new(&share)).then_some(()));
 }
 
 fn switch_on(served: &Served, node: &str) {
@@ -122,17 +131,15 @@ fn the_witness_loses_what_it_knew() {
         let script = format!("cd {SHARE} && {script}");
         served.lab.node("n1").run("sh", &["-c", &script]).unwrap_or_else(|error| panic!("{error}"))
     };
+    // The leader may create and remove a draft at any moment, so only records are copied, and a whole folder is only renamed.
+    wait_until_it_is_free(&served);
+    on_share(&format!("mkdir {BACKUP} && cp -a --parents quorate-*/0* {BACKUP}"));
     loses_its_power(&served);
     let owner = served.settle();
-    wait_until_it_votes(&served);
+    wait_until_it_is_free(&served);
     let from = monotonic_ns();
-    // As a backup would have it: the vote is free, and the last loss of a node is not in it yet.
-    on_share(
-        "mkdir -p /srv/copy && cp -a quorate-* /srv/copy/ && for d in /srv/copy/quorate-*; do rm \"$d/$(ls \"$d\" | tail -n 1)\"; done",
-    );
-    for (name, fault) in
-        [("an older copy", "rm -rf quorate-* && cp -a /srv/copy/quorate-* ."), ("emptied", "rm -rf quorate-*")]
-    {
+    let empty = "mv quorate-* $(mktemp -d lost.XXXXXX)";
+    for (name, fault) in [("an older copy", &*format!("{empty} && cp -a {BACKUP}/* .")), ("emptied", empty)] {
         let before = on_share("ls -d quorate-*");
         on_share(fault);
         assert_eq!(served.settle(), owner, "{name}");

@@ -1,8 +1,9 @@
 //! Holders of namespaces.
 
 use crate::wait_for_end_of_input;
+use rustix::fs::{StatVfsMountFlags, statvfs};
 use rustix::io::Errno;
-use rustix::mount::{MountFlags, mount};
+use rustix::mount::{MountFlags, mount, mount_bind_recursive, mount_remount};
 use rustix::process::{WaitOptions, wait};
 use std::fs;
 use std::io::{self, Write};
@@ -38,6 +39,7 @@ pub fn node(name: &str, files: &str) -> io::Result<()> {
     crate::cgroup::enter_node(Path::new(files));
     rustix::system::sethostname(name.as_bytes())?;
     prepare_files(name, Path::new(files))?;
+    protect_host()?;
     std::thread::spawn(|| {
         loop {
             match wait(WaitOptions::empty()) {
@@ -90,6 +92,18 @@ fn prepare_files(name: &str, files: &Path) -> io::Result<()> {
         );
     }
     Ok(())
+}
+
+/// Makes the host's root file system read-only here, except for its temporary folders: what a node wrote there would outlive the lab, and the
+/// next lab would find it.
+fn protect_host() -> io::Result<()> {
+    for folder in [Path::new("/tmp"), &std::env::temp_dir()] {
+        mount_bind_recursive(folder, folder)?;
+    }
+    // A user namespace may not lift these (`mount_namespaces(7)`).
+    let locked = StatVfsMountFlags::NOSUID | StatVfsMountFlags::NODEV | StatVfsMountFlags::NOEXEC;
+    let kept = MountFlags::from_bits_retain((statvfs("/")?.f_flag & locked).bits() as u32);
+    Ok(mount_remount("/", MountFlags::BIND | MountFlags::RDONLY | kept, "")?)
 }
 
 /// What is written below `place` goes to `layers`, and stays there for the node's next life.
