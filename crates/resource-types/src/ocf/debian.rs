@@ -32,11 +32,11 @@ mod tests {
 
     #[test]
     fn a_database_finds_the_programs_of_its_version() {
-        let programs = std::env::temp_dir().join(format!("quorate-pg-{}", std::process::id()));
+        let folder = tempfile::tempdir().expect("a folder");
+        let programs = folder.path();
         std::fs::create_dir_all(programs.join("15/bin")).expect("a folder");
-        assert_eq!(pg_ctl("15\n", &programs), None);
+        assert_eq!(pg_ctl("15\n", programs), None);
         std::fs::write(programs.join("15/bin/pg_ctl"), "").expect("a file");
-        assert!(pg_ctl("15\n", &programs).is_some_and(|path| path.ends_with("/15/bin/pg_ctl")));
-        std::fs::remove_dir_all(programs).expect("it is there");
+        assert!(pg_ctl("15\n", programs).is_some_and(|path| path.ends_with("/15/bin/pg_ctl")));
     }
 }

@@ -117,17 +117,16 @@ mod tests {
 
     #[test]
     fn a_key_is_made_once_and_nobody_else_may_read_it() {
-        let folder = std::env::temp_dir().join(format!("quorate-key-{}", std::process::id()));
-        std::fs::create_dir_all(&folder).expect("a folder");
-        let first = load_or_make(&folder).expect("made").keys();
+        let dir = tempfile::tempdir().expect("a folder");
+        let folder = dir.path();
+        let first = load_or_make(folder).expect("made").keys();
         let path = folder.join(NAME);
         assert_eq!(std::fs::metadata(&path).expect("there").mode() & 0o777, 0o600);
-        assert_eq!(load_or_make(&folder).expect("loaded").keys(), first);
+        assert_eq!(load_or_make(folder).expect("loaded").keys(), first);
         std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o640)).expect("set");
-        assert!(load_or_make(&folder).is_err_and(|error| error.kind() == ErrorKind::PermissionDenied));
+        assert!(load_or_make(folder).is_err_and(|error| error.kind() == ErrorKind::PermissionDenied));
         std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600)).expect("set");
         std::fs::write(&path, [1; 31]).expect("written");
-        assert!(load_or_make(&folder).is_err_and(|error| error.kind() == ErrorKind::InvalidData));
-        std::fs::remove_dir_all(&folder).expect("removed");
+        assert!(load_or_make(folder).is_err_and(|error| error.kind() == ErrorKind::InvalidData));
     }
 }

@@ -50,7 +50,7 @@ impl Manager {
         let bus = Builder::address(address).build().await.expect("the bus takes connections");
         let calls = MessageStream::from(&bus);
         bus.request_name(NAME).await.expect("the name is free");
-        let (root, groups) = (root.to_owned(), Groups::make());
+        let (root, groups) = (root.to_owned(), Groups::make(root));
         let (tell_ended, ended) = mpsc::unbounded_channel();
         Manager { bus, calls, root, groups, units: BTreeMap::new(), jobs: 0, ended, tell_ended }
     }

@@ -22,14 +22,12 @@ pub(super) struct Groups {
 }
 
 impl Groups {
-    /// `None` where none can be made.
-    pub(super) fn make() -> Option<Groups> {
+    /// `None` where none can be made. They have the name of the stand-in's folder: a process that ends without dropping it leaves both behind.
+    pub(super) fn make(folder: &Path) -> Option<Groups> {
         let mount = MOUNTS.iter().map(PathBuf::from).find(|mount| mount.join("cgroup.controllers").exists())?;
         let own = fs::read_to_string("/proc/self/cgroup").ok()?;
         let own = own.lines().find_map(|line| line.strip_prefix("0::"))?.trim_end_matches('/').to_owned();
-        static COUNT: std::sync::atomic::AtomicU32 = std::sync::atomic::AtomicU32::new(0);
-        let number = COUNT.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
-        let root = format!("{own}/stand-in-{}-{number}", std::process::id());
+        let root = format!("{own}/stand-in{}", folder.file_name()?.display());
         let groups = Groups { mount, root };
         fs::create_dir(groups.path("")).ok()?;
         Some(groups)
