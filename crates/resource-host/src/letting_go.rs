@@ -3,8 +3,7 @@
 
 use crate::equipment::Outfitter;
 use crate::host::{Host, Reader};
-use crate::process::Starter;
-use crate::process::no_lease;
+use crate::process::{Starter, no_lease};
 use crate::released::{self, SignedReleased};
 use crate::reporter::AttemptReporter;
 use crate::volumes;

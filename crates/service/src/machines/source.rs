@@ -55,6 +55,8 @@ impl From<String> for Problem {
 impl Machines {
     /// Ends when the state does not want it any more: the machine has gone, is shut down instead, or stays.
     pub(super) async fn bring(self, id: ResourceId, migration: Migration) {
+        // The service that was here before may have begun a copy, whose way has ended with it.
+        order(&self.folder(id), CANCEL).await;
         let mut tries = 0;
         loop {
             let Err(problem) = tokio::select! {
@@ -102,14 +104,12 @@ impl Machines {
     }
 
     async fn copy(&self, id: ResourceId, migration: Migration) -> Result<Infallible, Problem> {
-        let folder = self.folder(id);
-        // The service that was here before may have begun a copy, whose way has ended with it.
-        order(&folder, CANCEL).await;
         if !self.is_copying(id, migration) {
             // It was being handed over when its way was lost. The host shuts it down.
             return pending().await;
         }
         self.until(|state| state.active_incarnation(migration.to).is_some()).await;
+        let folder = self.folder(id);
         let socket = folder.join(MACHINE_MEMORY);
         let mut machine = converse(&folder).await?;
         let (needs, marks) = needs::of(&mut machine).await?;

@@ -27,7 +27,7 @@ impl Machines {
         let (id, attempt, me) = (ResourceId(Guid(id)), Attempt(first.attempt), self.api.me());
         drop(timeout(STATE_LIMIT, self.until(|state| state.index() >= first.index)).await);
         let start = self.api.router.latest.get().state.incoming(id, from, attempt, me);
-        let start = start.ok_or_else(|| Status::unavailable("the machine is not expected here"))?;
+        let start = start.ok_or_else(|| Status::failed_precondition("the machine is not expected here"))?;
         self.api.router.controls.receive(start_to_wire(&start)).await.map_err(Status::failed_precondition)?;
         match self.open(id, &first.needs, start.text("Options")).await {
             Ok(memory) => {
@@ -39,23 +39,23 @@ impl Machines {
                 });
                 Ok(answers)
             }
-            Err(status) => {
+            Err(why) => {
                 order(&self.folder(id), QUIT).await;
-                Err(status)
+                Err(Status::failed_precondition(why))
             }
         }
     }
 
     /// The way into the QEMU that waits, if this node has what the machine needs.
-    async fn open(&self, id: ResourceId, needs: &str, options: &str) -> Result<UnixStream, Status> {
+    async fn open(&self, id: ResourceId, needs: &str, options: &str) -> Result<UnixStream, String> {
         let folder = self.folder(id);
         let socket = folder.join(MACHINE_MEMORY);
-        let mut machine = converse(&folder).await.map_err(Status::unavailable)?;
-        needs::check(needs, options, &mut machine).await.map_err(Status::failed_precondition)?;
+        let mut machine = converse(&folder).await?;
+        needs::check(needs, options, &mut machine).await?;
         // The disks stay with the source until the machine goes on here.
-        machine.ask(&capabilities(&["late-block-activate", "return-path"])).await.map_err(Status::unavailable)?;
-        machine.ask(&by_way_of("migrate-incoming", &socket)).await.map_err(Status::unavailable)?;
-        UnixStream::connect(&socket).await.map_err(|error| Status::unavailable(error.to_string()))
+        machine.ask(&capabilities(&["late-block-activate", "return-path"])).await?;
+        machine.ask(&by_way_of("migrate-incoming", &socket)).await?;
+        UnixStream::connect(&socket).await.map_err(|error| error.to_string())
     }
 
     /// Nothing may run here of what belongs to another node, so nothing that runs is ended.
