@@ -23,6 +23,7 @@ mod render;
 mod role;
 mod serve;
 mod shell;
+mod stop_signals;
 mod text_file;
 mod time_text;
 mod type_test;

@@ -22,6 +22,8 @@ pub(crate) struct Output {
     pub(crate) error_terminal: bool,
     /// Nothing is written but failures.
     is_muted: bool,
+    /// The program ends when nobody reads stdout any more.
+    needs_reader: bool,
     /// Where answers go in place of stdout; then there are no notes.
     kept: Option<Rc<RefCell<String>>>,
 }
@@ -32,7 +34,15 @@ impl Output {
         let error_terminal = std::io::stderr().is_terminal();
         let terminal = std::io::stdout().is_terminal();
         let page = Page { columns: columns(terminal), colour: terminal && !no_colour };
-        Output { format, page, error_colour: error_terminal && !no_colour, error_terminal, is_muted: false, kept: None }
+        Output {
+            format,
+            page,
+            error_colour: error_terminal && !no_colour,
+            error_terminal,
+            is_muted: false,
+            needs_reader: true,
+            kept: None,
+        }
     }
 
     /// For a program that asks as `quorate -o json` is asked: answers go to where it finds them.
@@ -44,6 +54,7 @@ impl Output {
             error_colour: false,
             error_terminal: false,
             is_muted: false,
+            needs_reader: false,
             kept: Some(Rc::clone(&kept)),
         };
         (output, kept)
@@ -52,6 +63,11 @@ impl Output {
     /// For a command that only plans: what it would say is not true yet, and it asks no questions.
     pub(crate) fn muted(&self) -> Output {
         Output { is_muted: true, error_terminal: false, ..self.clone() }
+    }
+
+    /// For a command that must not end halfway, even if nobody reads what it says.
+    pub(crate) fn outlasting_its_reader(&self) -> Output {
+        Output { needs_reader: false, ..self.clone() }
     }
 
     pub(crate) fn is_json(&self) -> bool {
@@ -90,7 +106,7 @@ impl Output {
             return;
         }
         let mut stdout = std::io::stdout().lock();
-        if writeln!(stdout, "{text}").and_then(|()| stdout.flush()).is_err() {
+        if writeln!(stdout, "{text}").and_then(|()| stdout.flush()).is_err() && self.needs_reader {
             std::process::exit(0);
         }
     }

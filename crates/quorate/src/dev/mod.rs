@@ -19,6 +19,7 @@ use crate::args::dev::Dev;
 use crate::connection;
 use crate::failure::Failure;
 use crate::output::Output;
+use crate::stop_signals::StopSignals;
 use announce::Announcer;
 use client::{Client, Endpoint, Object, PropertyScope};
 use folder::DevCluster;
@@ -28,7 +29,6 @@ use std::path::{Path, PathBuf};
 use std::pin::pin;
 use std::time::Duration;
 use supervisor::{Happening, Supervisor, Wish};
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
@@ -235,25 +235,4 @@ async fn formed(cluster: &DevCluster) -> Result<Client, Failure> {
         }
     }
     Ok(client)
-}
-
-/// Ctrl-C, and what a service manager or a closed terminal sends.
-struct StopSignals {
-    signals: Vec<tokio::signal::unix::Signal>,
-}
-
-impl StopSignals {
-    fn new() -> Result<StopSignals, Failure> {
-        let kinds = [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()];
-        let signals: std::io::Result<Vec<_>> = kinds.into_iter().map(signal).collect();
-        Ok(StopSignals { signals: signals.map_err(|error| Failure::file("Signals cannot be received", &error))? })
-    }
-
-    async fn next(&mut self) {
-        std::future::poll_fn(|context| {
-            let arrived = self.signals.iter_mut().any(|signal| signal.poll_recv(context).is_ready());
-            if arrived { std::task::Poll::Ready(()) } else { std::task::Poll::Pending }
-        })
-        .await;
-    }
 }

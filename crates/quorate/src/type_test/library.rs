@@ -3,7 +3,7 @@
 
 use super::remains::{is_alive, kill, running};
 use super::stage::Stage;
-use super::{StepView, told};
+use super::{StepView, interruption, told};
 use crate::failure::Failure;
 use crate::output::Output;
 use std::path::Path;
@@ -107,6 +107,9 @@ pub(super) fn live(
     for (number, step) in STEPS.iter().enumerate() {
         let begun = Instant::now();
         let came = take(&stage, step, &mut programs);
+        if interruption::has_come() {
+            break;
+        }
         let (good, came) = match came {
             Ok(came) => (true, came),
             Err(came) => (false, came),
@@ -191,7 +194,7 @@ fn recovered_after(stage: &Stage, fault: impl FnOnce()) -> Result<String, String
     let recovered = loop {
         match is_back() {
             true => break Ok(AGAIN.to_owned()),
-            false if begun.elapsed() < RECOVERY => std::thread::sleep(LOOK_AGAIN),
+            false if begun.elapsed() < RECOVERY && !interruption::has_come() => std::thread::sleep(LOOK_AGAIN),
             false => break Err(format!("it was not started again within {} s", RECOVERY.as_secs())),
         }
     };

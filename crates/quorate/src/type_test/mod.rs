@@ -4,6 +4,7 @@
 //! Scripts and agents are programs that are called ([`Contract`]); their steps are in `script` and `agent`. Those of libraries are in `library`.
 
 mod agent;
+mod interruption;
 mod library;
 mod remains;
 mod script;
@@ -109,11 +110,17 @@ pub(crate) fn run(
         Some(Box::new(script::Script::new(subject, parameters.clone())?))
     };
     remains::collect().map_err(|error| Failure::file("What it leaves running cannot be followed", &error))?;
+    interruption::watch()?;
+    let output = &output.outlasting_its_reader();
     let wrong = match contract {
         Some(contract) => Ok(live(contract.as_ref(), output)),
         None => library::live(subject, type_name, &parameters, output),
     };
     remains::kill_all();
+    if interruption::has_come() {
+        let message = format!("The test of {subject} was interrupted, and what it had started is ended");
+        return Err(Failure::refused(Win32Code::ERROR_CANCELLED, message));
+    }
     match wrong? {
         0 => {
             output.note(&format!("{subject} keeps its promises"));
@@ -149,15 +156,18 @@ fn live(contract: &dyn Contract, output: &Output) -> usize {
                 killed(step, was_killed)
             }
         };
-        output.stream_item(&view, |_| told(&view));
         was_started |= matches!(step.act, Act::Call("start" | "online"));
+        if interruption::has_come() {
+            break;
+        }
+        output.stream_item(&view, |_| told(&view));
         wrong += usize::from(!view.good);
         if step.is_needed && !view.good {
             break;
         }
     }
     // What ran before the test is not touched.
-    if wrong > 0 && was_started {
+    if was_started && (wrong > 0 || interruption::has_come()) {
         // Whatever it answers: the user has seen what is wrong.
         let _ = call(contract, contract.last_call());
     }

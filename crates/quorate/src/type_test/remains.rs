@@ -83,8 +83,17 @@ pub(super) fn is_alive(pid: i32) -> bool {
 }
 
 pub(super) fn kill(pids: &[i32]) {
+    send(Signal::KILL, pids);
+}
+
+/// Reaps none of them: another thread may wait for one.
+pub(super) fn signal_all(signal: Signal) {
+    send(signal, &own_descendants().unwrap_or_default());
+}
+
+fn send(signal: Signal, pids: &[i32]) {
     for pid in pids.iter().copied().filter_map(Pid::from_raw) {
         // It may have ended meanwhile.
-        let _ = kill_process(pid, Signal::KILL);
+        let _ = kill_process(pid, signal);
     }
 }

@@ -26,7 +26,7 @@ impl Stage {
     pub(super) fn begin() -> Result<Stage, Failure> {
         let cannot = |error: std::io::Error| Failure::file("A cluster for the test cannot be made", &error);
         let program = std::env::current_exe().map_err(cannot)?;
-        // A test that was killed has left its folder, and its pid comes again.
+        // Not named by the pid: a test that was killed has left its folder, and its pid comes again.
         let dir = std::env::temp_dir().join(format!("quorate-test-{:08x}", uuid::Uuid::new_v4().as_fields().0));
         std::fs::DirBuilder::new().mode(0o700).create(&dir).map_err(cannot)?;
         let mut start = Command::new(&program);

@@ -6,7 +6,7 @@ use rustix::process::Signal;
 use std::fs;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
-use std::process::Output;
+use std::process::{Child, Output, Stdio};
 use tempfile::TempDir;
 
 const KEEPER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/ocf/keeper");
@@ -278,6 +278,52 @@ fn a_script_is_tested_by_its_contract() {
     assert!(!blind.status.success() && stdout(&blind).contains("ask the service itself"), "{}", stdout(&blind));
     let nothing = machine.run(&["resource-type", "test", "/no/such/script"]);
     assert!(stderr(&nothing).contains("cannot be run as a script"), "{}", stderr(&nothing));
+}
+
+/// Starts the test of a script whose service ignores SIGTERM, and whose health check does this first.
+fn begin_test(machine: &Machine, check: &str, stdout: impl Into<Stdio>) -> Child {
+    let script = machine.dir.path().join("script");
+    let body = format!(
+        "#!/bin/sh
+        cd {}
+        case $1 in
+        online) rm terminated; trap '' TERM; sleep 100000 >/dev/null 2>&1 & echo $! >pid;;
+        terminate) touch terminated;;
+        looks-alive|is-alive) [ -s pid ] || exit 1; {check};;
+        esac",
+        machine.folder().display()
+    );
+    write_script(&script, &body);
+    quorate().args(["resource-type", "test"]).arg(script).stdout(stdout).stderr(Stdio::piped()).spawn().unwrap()
+}
+
+#[track_caller]
+fn check_nothing_is_left(machine: &Machine) {
+    assert!(machine.folder().join("terminated").exists());
+    assert!(!Path::new(&format!("/proc/{}", machine.pid())).exists());
+}
+
+#[test]
+fn an_interrupted_test_ends_what_it_has_started() {
+    for signal in [Signal::INT, Signal::TERM, Signal::HUP] {
+        let machine = Machine::new();
+        let test = begin_test(&machine, "touch checked; exec sleep 100000", Stdio::piped());
+        wait_until("it is checked", DEADLINE, || machine.folder().join("checked").exists().then_some(()));
+        kill(test.id(), signal);
+        let ended = test.wait_with_output().unwrap();
+        assert!(stderr(&ended).contains("1223") && !stdout(&ended).contains("WRONG"), "{ended:?}");
+        check_nothing_is_left(&machine);
+    }
+}
+
+/// As with `| head`.
+#[test]
+fn a_test_that_nobody_reads_goes_on_to_its_end() {
+    let machine = Machine::new();
+    let (_, unread) = std::io::pipe().unwrap();
+    let ended = begin_test(&machine, "true", unread).wait_with_output().unwrap();
+    assert!(stderr(&ended).contains("of the steps went wrong"), "{ended:?}");
+    check_nothing_is_left(&machine);
 }
 
 /// Of Debian's package `resource-agents`, as it is installed. One machine is all the nodes here, so each service is one that moves.

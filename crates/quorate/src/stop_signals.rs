@@ -1,0 +1,26 @@
+//! Ctrl-C, and what a service manager or a closed terminal sends: for commands that have something to end before they do.
+
+use crate::failure::Failure;
+use std::task::Poll;
+use tokio::signal::unix::{Signal, SignalKind, signal};
+
+pub(crate) struct StopSignals {
+    signals: Vec<Signal>,
+}
+
+impl StopSignals {
+    /// From now on they do not end this process. Must be called within a runtime.
+    pub(crate) fn new() -> Result<StopSignals, Failure> {
+        let kinds = [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()];
+        let signals: std::io::Result<Vec<_>> = kinds.into_iter().map(signal).collect();
+        Ok(StopSignals { signals: signals.map_err(|error| Failure::file("Signals cannot be received", &error))? })
+    }
+
+    pub(crate) async fn next(&mut self) {
+        std::future::poll_fn(|context| {
+            let arrived = self.signals.iter_mut().any(|signal| signal.poll_recv(context).is_ready());
+            if arrived { Poll::Ready(()) } else { Poll::Pending }
+        })
+        .await;
+    }
+}
