@@ -19,6 +19,7 @@ use crate::readable::OnDemand;
 use crate::subreaper_link::{LOOK_MAX, LOOK_MIN, Run, Subreaper, next_words};
 use model::{Attempt, BootTime, Incarnation, ResourceId};
 use resource_types::environment::{INCARNATION, NODE_DIR};
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::process::{Pid, Signal, WaitOptions, kill_process, wait};
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -139,9 +140,12 @@ impl Children {
         Ok(template)
     }
 
-    /// The guard knows the subreaper when this returns.
+    /// The guard knows the subreaper when this returns. Refuses one that was killed since it answered: if it is reaped already, the host would wait for
+    /// it forever, and kill whoever gets its number.
     fn add(&self, pid: i32, control: UnixStream) -> io::Result<Rc<Subreaper>> {
-        let start_time = procfs::stat(pid).map_or(0, |process| process.start_time);
+        // In this order: while its connection is open, the number is its own.
+        let process = procfs::stat(pid).filter(|_| !is_closed(&control));
+        let start_time = process.ok_or_else(|| io::Error::other("its subreaper has ended"))?.start_time;
         let id = Pid::from_raw(pid).ok_or_else(|| io::Error::other("a process has no id"))?;
         let subreaper = Rc::new(Subreaper::new(id, start_time, control));
         self.subreapers.borrow_mut().insert(pid, Rc::clone(&subreaper));
@@ -357,6 +361,11 @@ impl Children {
         }
         self.services.borrow().iter().try_for_each(|service| guard.tell(&Line::Service(service.clone())))
     }
+}
+
+fn is_closed(control: &UnixStream) -> bool {
+    let mut watched = [PollFd::new(control, PollFlags::empty())];
+    poll(&mut watched, Some(&Timespec::default())).is_ok() && watched[0].revents().contains(PollFlags::HUP)
 }
 
 fn not_taken(error: io::Error) -> io::Error {

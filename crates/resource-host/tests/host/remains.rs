@@ -103,6 +103,42 @@ async fn without_the_template_everything_runs_on_and_more_starts() {
     node.expect_nothing_left();
 }
 
+/// The host reaps most of them before it reads their answers. It must not wait for them then, nor kill who gets their numbers.
+#[tokio::test(flavor = "current_thread")]
+async fn subreapers_that_are_killed_before_the_host_knows_them_are_not_waited_for() {
+    let node = Node::new();
+    let mut host = Host::start(&node).await;
+    host.bring_online(shell(&node, 1, 1, "exec sleep 1000")).await;
+    let (known, busy) = (node.subreapers(), node.busy_subreaper());
+    let template = *known.iter().find(|pid| **pid != busy).unwrap();
+    let before = sockets(host.pid());
+    signal(template, Signal::STOP);
+    for number in 2..=11 {
+        host.ask_start(shell(&node, number, 1, "exec sleep 1000")).await;
+    }
+    // Each request keeps one, and the request that is being made has two.
+    eventually("the host asks for subreapers", || sockets(host.pid()) >= before + 10);
+    signal(host.pid(), Signal::STOP);
+    signal(template, Signal::CONT);
+    eventually("they are there", || node.subreapers().len() >= known.len() + 8);
+    let new = &node.subreapers() - &known;
+    new.iter().for_each(|pid| signal(*pid, Signal::KILL));
+    eventually("they are gone", || !new.iter().copied().any(runs));
+    signal(host.pid(), Signal::CONT);
+    for number in 2..=11 {
+        host.outcome(number).await;
+    }
+    host.ask_finish().await;
+    host.last_word().await;
+    host.kill();
+    node.expect_nothing_left();
+}
+
+fn sockets(pid: i32) -> usize {
+    let open = std::fs::read_dir(format!("/proc/{pid}/fd")).unwrap().flatten();
+    open.filter(|entry| entry.path().read_link().is_ok_and(|to| to.to_string_lossy().starts_with("socket:"))).count()
+}
+
 #[tokio::test(flavor = "current_thread")]
 async fn a_living_host_of_an_earlier_life_is_ended_and_another_node_is_not() {
     let node = Node::new();
