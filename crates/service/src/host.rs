@@ -133,6 +133,8 @@ pub struct Host {
     protocol: Arc<AtomicU32>,
     /// The present host has said that it starts nothing any more.
     finished: Arc<AtomicBool>,
+    /// The service has closed the connection, so the host's end is no news.
+    is_closed: Arc<AtomicBool>,
     peers: Vec<String>,
     /// Where names are registered; `None` while it is not known.
     name_server: Option<wire::NameServer>,
@@ -157,6 +159,7 @@ impl Host {
             pid: HostPid::default(),
             protocol: Arc::default(),
             finished: Arc::default(),
+            is_closed: Arc::default(),
             peers: heartbeat_addresses(peers),
             name_server: None,
             is_older: false,
@@ -183,6 +186,7 @@ impl Host {
             pid: HostPid::default(),
             protocol: Arc::new(AtomicU32::new(protocol)),
             finished: Arc::default(),
+            is_closed: Arc::default(),
             peers,
             name_server: None,
             is_older: older_host::is_older(pid),
@@ -300,7 +304,7 @@ impl Host {
     /// Waits for the host's end on a thread of its own, and then until nothing of what it ran is left.
     fn watch(&self, process: HostProcess, all_read: std::sync::mpsc::Receiver<()>) {
         let (events, pid, state_dir) = (self.events.clone(), self.pid.clone(), self.settings.state_dir.clone());
-        let finished = self.finished.clone();
+        let (finished, is_closed) = (self.finished.clone(), self.is_closed.clone());
         spawn("host end", move || {
             let status = process.wait();
             pid.0.store(0, Ordering::Relaxed);
@@ -308,7 +312,9 @@ impl Host {
             // that the reader has seen the end.
             let _ = all_read.recv();
             if !finished.load(Ordering::Acquire) {
-                tracing::error!(?status, "the resource host died");
+                if !is_closed.load(Ordering::Acquire) {
+                    tracing::error!(?status, "the resource host died");
+                }
                 if let Err(error) = resource_host::remains::end(&state_dir) {
                     // What may still run must not run twice: the lease has to end, and with it this incarnation.
                     events.send(Event::Fatal(error.to_string()));
@@ -364,6 +370,7 @@ impl Host {
 
     /// The host lets go of what it still runs when it sees this.
     pub fn close(&mut self) {
+        self.is_closed.store(true, Ordering::Release);
         self.frames = None;
         self.connection = None;
     }
