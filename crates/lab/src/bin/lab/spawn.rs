@@ -26,6 +26,12 @@ pub fn daemon(log: &str, program: &str, arguments: &[&str]) -> io::Result<()> {
 
 /// What a service manager does with a service that asks to be started again.
 pub fn keep(program: &str, arguments: &[&str]) -> io::Result<()> {
-    while Command::new(program).args(arguments).status()?.code() == Some(START_AGAIN) {}
-    Ok(())
+    loop {
+        let status = Command::new(program).args(arguments).status()?;
+        if status.code() != Some(START_AGAIN) {
+            // A service that was killed leaves no word in its log.
+            eprintln!("the service has ended with {status}");
+            return Ok(());
+        }
+    }
 }
