@@ -148,8 +148,8 @@ async fn a_flood_of_output_neither_blocks_nor_bloats_the_host() {
     let resident = memory.lines().find_map(|line| line.strip_prefix("VmRSS:")).unwrap();
     let resident_kb: u64 = resident.trim().trim_end_matches(" kB").parse().unwrap();
     assert!(resident_kb < 32_000, "{resident_kb} kB");
-    host.ask_stop(2, 1).await;
     assert_eq!(status(&host.report(2).await), "online");
+    host.ask_stop(2, 1).await;
     assert_eq!(status(&host.report(2).await), "offline");
     let flood = host.lines.iter().filter(|(_, _, line)| line.contains("a line of a flood")).count();
     assert!(flood <= 5_000, "{flood} lines were sent");

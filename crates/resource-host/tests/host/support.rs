@@ -385,7 +385,10 @@ impl Host {
     /// Cuts the long lease, under which a start may take any time, and renews it once more. Answers when it ends.
     pub async fn renew_for_the_last_time(&mut self) -> BootTime {
         self.cut_lease(resource_host::boot_now().plus_ms(1_000)).await;
-        self.lease_ms(1_300)
+        let until = self.lease_ms(1_300);
+        // This cuts nothing off, and is answered when the guard has the renewal too: a host that is frozen before does not pass it on.
+        self.cut_lease(until).await;
+        until
     }
 
     /// Ends when the host has taken this earlier end.
