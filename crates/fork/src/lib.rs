@@ -4,12 +4,14 @@
 
 use rustix::process::Pid;
 use std::io::{Error, ErrorKind, Result};
+use std::os::unix::fs::MetadataExt;
 
 /// `None` in the new process, and its id in the old one.
 ///
 /// Refused in a process with more threads than the caller's: the new one has none of the others, and what they held stays locked in it.
 pub fn fork() -> Result<Option<Pid>> {
-    if std::fs::read_dir("/proc/self/task")?.count() != 1 {
+    // A folder has two links, and one for each folder in it: here for each thread. Listing them would cost more.
+    if std::fs::metadata("/proc/self/task")?.nlink() != 3 {
         return Err(Error::new(ErrorKind::ResourceBusy, "a process with several threads cannot go on as two"));
     }
     // SAFETY: this is the only thread, so nothing is locked or half changed in the new process that is not so for its only thread too.

@@ -12,11 +12,11 @@ use crate::guard_link::GuardLink;
 use crate::held_service::HeldService;
 use crate::inherited;
 use crate::job::{self, Word};
-use crate::output::Output;
 use crate::procfs;
 use crate::program;
 use crate::readable::OnDemand;
-use crate::subreaper_link::{LOOK_MAX, LOOK_MIN, Run, Subreaper, next_words};
+use crate::subreaper_link::{LOOK_MAX, LOOK_MIN, Subreaper, next_words};
+use crate::sweep::kill_itself;
 use model::{Attempt, BootTime, Incarnation, ResourceId};
 use resource_types::environment::{INCARNATION, NODE_DIR};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
@@ -109,9 +109,10 @@ impl Children {
         control.set_nonblocking(true)?;
         self.template()?.give(&[job::JOB], &[theirs.as_fd()]).await?;
         drop(theirs);
-        let pid = match next_words(&mut OnDemand::new(control.as_fd(), Interest::READABLE)).await.as_deref() {
-            Some([Word::Ready(pid), ..]) => *pid,
-            Some([Word::Failed(_, number), ..]) => return Err(io::Error::from_raw_os_error(*number)),
+        let (words, _) = next_words(&mut OnDemand::new(control.as_fd(), Interest::READABLE)).await.unwrap_or_default();
+        let pid = match words.first() {
+            Some(Word::Ready(pid)) => *pid,
+            Some(Word::Failed(_, number)) => return Err(io::Error::from_raw_os_error(*number)),
             _ => return Err(io::Error::other("the process that makes others has ended")),
         };
         self.add(pid, control)
@@ -156,21 +157,8 @@ impl Children {
         Ok(subreaper)
     }
 
-    /// Hears what a program says and what becomes of it, until nothing of it is left.
-    pub(crate) async fn follow(&self, subreaper: Rc<Subreaper>, run: &Run, output: Output) {
-        let said = async {
-            output.receive().await;
-            run.end_output();
-        };
-        let ended = async move {
-            subreaper.hear(run).await;
-            self.keep_if_free(&subreaper);
-        };
-        tokio::join!(said, ended);
-    }
-
     /// Keeps a subreaper for the next program when nothing is left of its last one.
-    fn keep_if_free(&self, subreaper: &Rc<Subreaper>) {
+    pub(crate) fn keep_if_free(&self, subreaper: &Rc<Subreaper>) {
         let Some(owner) = subreaper.set_free() else { return };
         self.wake(owner);
         let mut idle = self.idle.borrow_mut();
@@ -293,7 +281,7 @@ impl Children {
         for subreaper in self.subreapers.borrow().values().filter(|subreaper| wanted(subreaper)) {
             subreaper.dismiss();
             if hangs(subreaper.pid) {
-                let _ = kill_process(subreaper.pid, Signal::KILL);
+                kill_itself(subreaper.pid.as_raw_pid(), subreaper.start_time);
             }
         }
         self.reap();

@@ -23,10 +23,16 @@ pub(crate) fn send(socket: impl AsFd, bytes: &[u8], descriptors: &[BorrowedFd<'_
 
 /// The next byte, with what was sent with it; `None` when the other end is closed.
 pub(crate) fn receive(socket: impl AsFd) -> Result<Option<(u8, Vec<OwnedFd>)>> {
+    let mut byte = [0];
+    let (length, descriptors) = receive_into(socket, &mut byte)?;
+    Ok((length == 1).then_some((byte[0], descriptors)))
+}
+
+/// How many bytes there were, and what was sent with them. The kernel gives the descriptors of one [`send`] at most.
+pub(crate) fn receive_into(socket: impl AsFd, bytes: &mut [u8]) -> Result<(usize, Vec<OwnedFd>)> {
     let mut space = [MaybeUninit::uninit(); cmsg_space!(ScmRights(DESCRIPTORS_MAX))];
     let mut ancillary = RecvAncillaryBuffer::new(&mut space);
-    let mut byte = [0];
-    let mut slices = [IoSliceMut::new(&mut byte)];
+    let mut slices = [IoSliceMut::new(bytes)];
     let received =
         rustix::io::retry_on_intr(|| recvmsg(&socket, &mut slices, &mut ancillary, RecvFlags::CMSG_CLOEXEC))?;
     let mut descriptors = Vec::new();
@@ -35,7 +41,7 @@ pub(crate) fn receive(socket: impl AsFd) -> Result<Option<(u8, Vec<OwnedFd>)>> {
             descriptors.extend(rights);
         }
     }
-    Ok((received.bytes == 1).then_some((byte[0], descriptors)))
+    Ok((received.bytes, descriptors))
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@
 use crate::cgroup;
 use crate::identity;
 use crate::inherited;
-use crate::job::Job;
+use crate::job::{self, Job};
 use nix::sys::signal::SigSet;
 use rustix::io::Errno;
 use rustix::process::{Pid, Resource, Rlimit, Signal, getppid, getrlimit, set_parent_process_death_signal, setrlimit};
@@ -18,7 +18,10 @@ use std::os::fd::OwnedFd;
 use std::os::unix::process::CommandExt;
 use std::process::Command;
 
-/// The step at which it failed: the first byte of five; the others are the system's error number, little endian.
+/// A failure is written in one piece: its [`Step`], then the system's error number, little endian.
+pub(crate) const FAILURE_BYTES: usize = 5;
+
+/// The step at which it failed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Step {
     Prepare = 1,
@@ -51,7 +54,7 @@ pub(crate) fn decode_failure(bytes: &[u8]) -> Option<(Step, i32)> {
 }
 
 /// Called in the new process. Ends it when it cannot become the program.
-pub(crate) fn begin(job: &Job, output: &[OwnedFd], parent: Pid, answer: OwnedFd) -> ! {
+pub(crate) fn begin(job: &[u8], output: &[OwnedFd; 2], parent: Pid, answer: OwnedFd) -> ! {
     let Err((step, error)) = become_program(job, output, parent);
     let mut failure = vec![step as u8];
     failure.extend_from_slice(&error.raw_os_error().unwrap_or(Errno::INVAL.raw_os_error()).to_le_bytes());
@@ -60,10 +63,11 @@ pub(crate) fn begin(job: &Job, output: &[OwnedFd], parent: Pid, answer: OwnedFd)
     std::process::exit(1)
 }
 
-fn become_program(job: &Job, output: &[OwnedFd], parent: Pid) -> Result<Infallible, (Step, io::Error)> {
+fn become_program(job: &[u8], output: &[OwnedFd; 2], parent: Pid) -> Result<Infallible, (Step, io::Error)> {
     let at = |step: Step| move |error: io::Error| (step, error);
     die_with(parent).map_err(at(Step::Prepare))?;
-    prepare(job, output).map_err(at(Step::Prepare))?;
+    let job = job::decode(job).ok_or((Step::Prepare, Errno::INVAL.into()))?;
+    prepare(&job, output).map_err(at(Step::Prepare))?;
     if let Some(cgroup) = &job.cgroup {
         cgroup::enter(cgroup).map_err(at(Step::EnterCgroup))?;
     }
@@ -102,10 +106,9 @@ fn die_with(parent: Pid) -> io::Result<()> {
 }
 
 /// Standard input is /dev/null, as its parent has it.
-fn prepare(job: &Job, output: &[OwnedFd]) -> io::Result<()> {
+fn prepare(job: &Job, [stdout, stderr]: &[OwnedFd; 2]) -> io::Result<()> {
     rustix::process::setpgid(None, None)?;
     SigSet::empty().thread_set_mask()?;
-    let [stdout, stderr] = output else { return Err(Errno::INVAL.into()) };
     rustix::stdio::dup2_stdout(stdout)?;
     rustix::stdio::dup2_stderr(stderr)?;
     // The host raised its own limit; programs that use select(2) need the usual one.

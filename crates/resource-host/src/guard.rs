@@ -286,11 +286,11 @@ impl Guard {
         let subreapers: Vec<ProcessStat> =
             processes.iter().filter(alive).filter(|process| is_subreaper(process)).copied().collect();
         for process in procfs::below(&subreapers, &processes).iter().filter(alive) {
-            kill_itself(process);
+            kill_itself(process.pid, process.start_time);
         }
         // They end with their families, and may find more of these than can be seen here.
         if self.ending.get_or_insert_with(Instant::now).elapsed() > SUBREAPER_PATIENCE {
-            subreapers.iter().for_each(kill_itself);
+            subreapers.iter().for_each(|subreaper| kill_itself(subreaper.pid, subreaper.start_time));
         }
         found |= !subreapers.is_empty();
         let mark = Mark { node_dir: &self.node_dir, incarnation: Some(&self.incarnation) };

@@ -6,7 +6,7 @@ use crate::exec::Step;
 use crate::identity;
 use resource_types::{Exit, Identity, ProcessCommand};
 use std::ffi::{OsStr, OsString};
-use std::io::{Error, ErrorKind, Read, Result};
+use std::io::{Read, Result};
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
@@ -54,16 +54,17 @@ fn length(length: usize) -> [u8; 4] {
     u32::try_from(length).unwrap_or(u32::MAX).to_le_bytes()
 }
 
-/// What follows [`JOB`].
-pub(crate) fn read(host: &mut impl Read) -> Result<Job> {
+/// What follows [`JOB`], for [`decode`].
+pub(crate) fn read(host: &mut impl Read) -> Result<Vec<u8>> {
     let mut length = [0; 4];
     host.read_exact(&mut length)?;
     let mut body = vec![0; u32::from_le_bytes(length) as usize];
     host.read_exact(&mut body)?;
-    decode(&body).ok_or_else(|| Error::new(ErrorKind::InvalidData, "this is no job"))
+    Ok(body)
 }
 
-fn decode(body: &[u8]) -> Option<Job> {
+/// Left to the new process: each page that its subreaper writes to costs a page fault after the next fork.
+pub(crate) fn decode(body: &[u8]) -> Option<Job> {
     let mut words = Words(body);
     let file_limit = words.next()?.to_str()?.parse().ok();
     let cgroup = Some(words.next()?).filter(|path| !path.is_empty()).map(PathBuf::from);
@@ -104,6 +105,10 @@ pub(crate) enum Word {
     Runs(i32),
     /// Why it does not: the step, and the system's error number.
     Failed(Step, i32),
+    /// The pipes of its output come with this word.
+    Writes,
+    /// Instead of [`Word::Writes`]: it has written nothing, and nothing of it can any more.
+    Silent,
     Ended(Exit),
     /// Nothing is left of it and of all that it has started.
     Gone,
@@ -119,6 +124,8 @@ impl Word {
             Word::Runs(number) => (b'r', number),
             Word::Ended(Exit::Status(number)) => (b'e', number),
             Word::Ended(Exit::Signal(number)) => (b'k', number),
+            Word::Writes => (b'w', 0),
+            Word::Silent => (b's', 0),
             Word::Gone => (b'g', 0),
         };
         let [a, b, c, d] = number.to_le_bytes();
@@ -133,6 +140,8 @@ impl Word {
             b'r' => Word::Runs(number),
             b'e' => Word::Ended(Exit::Status(number)),
             b'k' => Word::Ended(Exit::Signal(number)),
+            b'w' => Word::Writes,
+            b's' => Word::Silent,
             b'g' => Word::Gone,
             step => Word::Failed(Step::from_number(step), number),
         }
@@ -167,7 +176,7 @@ mod tests {
                 program: "prog".into(),
                 arguments: ["", "two words\n", "ü"].map(OsString::from).to_vec(),
             };
-            assert_eq!(read(&mut &bytes[1..]).unwrap(), expected);
+            assert_eq!(decode(&read(&mut &bytes[1..]).unwrap()), Some(expected));
             assert!((1..bytes.len()).all(|end| read(&mut &bytes[1..end]).is_err()), "half a job is none");
         }
     }
@@ -178,6 +187,8 @@ mod tests {
             Word::Ready(5),
             Word::Runs(70_000),
             Word::Failed(Step::Run, 2),
+            Word::Writes,
+            Word::Silent,
             Word::Ended(Exit::Status(3)),
             Word::Ended(Exit::Signal(9)),
             Word::Gone,

@@ -63,6 +63,7 @@ mod subreaper_link;
 mod sweep;
 mod template;
 mod terminations;
+mod unused_output;
 pub mod urgent;
 pub mod versions;
 mod volumes;

@@ -4,8 +4,7 @@
 use crate::readable::OnDemand;
 use resource_types::Stream;
 use resource_types::process::LineReceiver;
-use rustix::io::{ioctl_fionbio, read};
-use rustix::pipe::{PipeFlags, pipe_with};
+use rustix::io::{Errno, ioctl_fionbio, read};
 use std::io;
 use std::mem::MaybeUninit;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
@@ -28,15 +27,11 @@ pub(crate) struct Output {
 }
 
 impl Output {
-    /// With the program's ends.
-    pub(crate) fn new(receive_line: LineReceiver) -> io::Result<(Output, [OwnedFd; 2])> {
-        let pipe = || {
-            let (reading, writing) = pipe_with(PipeFlags::CLOEXEC)?;
-            ioctl_fionbio(&reading, true)?;
-            io::Result::Ok((reading, writing))
-        };
-        let ((stdout, to_stdout), (stderr, to_stderr)) = (pipe()?, pipe()?);
-        Ok((Output { stdout, stderr, receive_line }, [to_stdout, to_stderr]))
+    pub(crate) fn new(pipes: Vec<OwnedFd>, receive_line: LineReceiver) -> io::Result<Output> {
+        // The kernel drops what a process has no room for.
+        let [stdout, stderr] = pipes.try_into().map_err(|_| Errno::MFILE)?;
+        [&stdout, &stderr].into_iter().try_for_each(|pipe| ioctl_fionbio(pipe, true))?;
+        Ok(Output { stdout, stderr, receive_line })
     }
 
     /// Reads until no process holds the other ends any more.

@@ -12,13 +12,13 @@ use crate::procfs;
 use crate::shared_programs::{Part, SharedPrograms, UsedPart};
 use crate::subreaper_link::{LOOK_MIN, Run, Subreaper};
 use model::Win32Code;
-use resource_types::process::{Ran, Signal};
+use resource_types::process::{LineReceiver, Ran, Signal, Stream};
 use resource_types::{Call, Exit, Failure, NodeIdentity, Process, ProcessCommand, Processes};
 use resource_types::{SharedOrder, SharedProgram};
 use rustix::process::{Pid, test_kill_process_group};
 use std::cell::{Cell, RefCell};
 use std::io;
-use std::os::fd::AsFd;
+use std::os::fd::OwnedFd;
 use std::rc::Rc;
 use std::time::Duration;
 use tokio::task::{spawn_local, yield_now};
@@ -112,7 +112,6 @@ impl AttemptProcesses {
         let subreaper = self.starter.children.free_subreaper(until).await.map_err(cannot)?;
         // From here on dropping the process kills it.
         let process = HostedProcess::new(self.owner, subreaper);
-        let (output, theirs) = Output::new(Rc::clone(&command.receive_line)).map_err(cannot)?;
         let _unheard = unread.map(|_| self.starter.unheard.one_more());
         if unread.is_some() {
             // The program competes with the host, which first prepares the other checks that are due.
@@ -120,10 +119,10 @@ impl AttemptProcesses {
         }
         // Leases 7, C6: as late as can be.
         self.require_lease()?;
-        process.subreaper.give(&job, &theirs.each_ref().map(AsFd::as_fd)).await.map_err(cannot)?;
-        drop((job, theirs));
+        process.subreaper.give(&job, &[]).await.map_err(cannot)?;
+        drop(job);
         let heard_from = unread.map(|unread| unread.until(self.starter.unheard.count()));
-        process.follow(Rc::clone(&self.starter.children), output, heard_from);
+        process.follow(Rc::clone(&self.starter.children), Rc::clone(&command.receive_line), heard_from);
         match process.run.started().await {
             Ok(()) => Ok(Box::new(process)),
             Err((step, number)) => Err(not_run(&command, step, &io::Error::from_raw_os_error(number))),
@@ -182,6 +181,14 @@ fn not_run(command: &ProcessCommand, step: Step, error: &io::Error) -> Failure {
     }
 }
 
+async fn read_output(pipes: Vec<OwnedFd>, receive_line: LineReceiver, run: Rc<Run>) {
+    match Output::new(pipes, Rc::clone(&receive_line)) {
+        Ok(output) => output.receive().await,
+        Err(error) => receive_line(Stream::Host, &format!("its output cannot be read: {error}")),
+    }
+    run.end_output();
+}
+
 /// A program, by way of its subreaper.
 struct HostedProcess {
     subreaper: Rc<Subreaper>,
@@ -195,14 +202,16 @@ impl HostedProcess {
         HostedProcess { run: subreaper.take_for(owner), subreaper, kept: false }
     }
 
-    /// Goes on when this is dropped.
-    fn follow(&self, children: Rc<Children>, output: Output, from: Option<Instant>) {
+    /// Hears what the program says and what becomes of it, until nothing of it is left. Goes on when this is dropped.
+    fn follow(&self, children: Rc<Children>, receive_line: LineReceiver, from: Option<Instant>) {
         let (subreaper, run) = (Rc::clone(&self.subreaper), Rc::clone(&self.run));
         spawn_local(async move {
             if let Some(time) = from.filter(|time| *time > Instant::now()) {
                 sleep_until(time).await;
             }
-            children.follow(subreaper, &run, output).await;
+            let read = |pipes| drop(spawn_local(read_output(pipes, Rc::clone(&receive_line), Rc::clone(&run))));
+            subreaper.hear(&run, read).await;
+            children.keep_if_free(&subreaper);
         });
     }
 

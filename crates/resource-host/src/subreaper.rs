@@ -6,10 +6,11 @@
 //!
 //! It has one thread, so that a program's process can be a copy of it. What is said on the connection is in [`job`](crate::job).
 
-use crate::descriptors::receive;
+use crate::descriptors::{receive, send};
 use crate::exec::{self, Step};
-use crate::job::{self, JOB, Job, Word};
+use crate::job::{self, JOB, Word};
 use crate::procfs;
+use crate::unused_output::UnusedOutput;
 use nix::sys::signal::{SigSet, Signal as Kind};
 use nix::sys::signalfd::{SfdFlags, SignalFd};
 use resource_types::Exit;
@@ -20,7 +21,7 @@ use rustix::process::{
     Pid, Signal, WaitOptions, getpid, kill_process, kill_process_group, set_child_subreaper, setpgid, wait,
 };
 use std::fs::File;
-use std::io::{self, Read, Write};
+use std::io::{self, Read};
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::ExitStatusExt;
@@ -44,17 +45,33 @@ fn ends_of_children() -> SigSet {
 
 /// Instead of a subreaper.
 pub(crate) fn refuse(host: &UnixStream, error: &io::Error) {
-    say(host, &[Word::Failed(Step::Prepare, number_of(error))]);
+    News::of(&[Word::Failed(Step::Prepare, number_of(error))]).tell(host);
 }
 
 fn number_of(error: &io::Error) -> i32 {
     error.raw_os_error().unwrap_or(Errno::INVAL.raw_os_error())
 }
 
-/// The host may be gone: then nobody needs to hear it.
-fn say(mut host: &UnixStream, words: &[Word]) {
-    if !words.is_empty() {
-        let _ = host.write_all(&words.iter().flat_map(|word| word.encode()).collect::<Vec<u8>>());
+/// What the host is told in one piece.
+#[derive(Default)]
+struct News {
+    words: Vec<Word>,
+    /// Those of [`Word::Writes`].
+    pipes: Option<[OwnedFd; 2]>,
+}
+
+impl News {
+    fn of(words: &[Word]) -> News {
+        News { words: words.to_vec(), pipes: None }
+    }
+
+    fn tell(self, host: &UnixStream) {
+        let bytes: Vec<u8> = self.words.iter().flat_map(|word| word.encode()).collect();
+        let pipes: Vec<_> = self.pipes.iter().flatten().map(AsFd::as_fd).collect();
+        if !bytes.is_empty() {
+            // The host may be gone: then nobody needs to hear it.
+            let _ = send(host, &bytes, &pipes);
+        }
     }
 }
 
@@ -64,9 +81,9 @@ pub(crate) fn serve(host: UnixStream) -> io::Result<()> {
     setpgid(None, None)?;
     let ended = SignalFd::with_flags(&ends_of_children(), SfdFlags::SFD_CLOEXEC | SfdFlags::SFD_NONBLOCK)?;
     let subreaper = Subreaper { host, ended };
-    say(&subreaper.host, &[Word::Ready(getpid().as_raw_pid())]);
-    while let Some((job, output)) = subreaper.next_job()? {
-        subreaper.run(&job, output)?;
+    News::of(&[Word::Ready(getpid().as_raw_pid())]).tell(&subreaper.host);
+    while let Some(job) = subreaper.next_job()? {
+        subreaper.run(&job)?;
     }
     Ok(())
 }
@@ -82,15 +99,17 @@ struct Family {
     leader: Pid,
     /// Closed when the program runs; `None` once that was told.
     answer: Option<File>,
+    /// `None` once the host has it, or knows that there is none.
+    output: Option<UnusedOutput>,
 }
 
 impl Subreaper {
-    fn next_job(&self) -> io::Result<Option<(Job, Vec<OwnedFd>)>> {
+    fn next_job(&self) -> io::Result<Option<Vec<u8>>> {
         loop {
             // A wait in `receive` would also be woken when the host reads what was said last.
             wait_for(&mut [readable(&self.host)], None)?;
             match receive(&self.host)? {
-                Some((JOB, output)) => return Ok(Some((job::read(&mut &self.host)?, output))),
+                Some((JOB, _)) => return job::read(&mut &self.host).map(Some),
                 // A signal for a program that had ended.
                 Some(_) => {}
                 None => return Ok(None),
@@ -99,31 +118,28 @@ impl Subreaper {
     }
 
     /// Ends when nothing of it is left.
-    fn run(&self, job: &Job, output: Vec<OwnedFd>) -> io::Result<()> {
-        let (answer, theirs) = pipe_with(PipeFlags::CLOEXEC)?;
-        let parent = getpid();
-        let leader = match fork::fork() {
-            Ok(None) => exec::begin(job, &output, parent, theirs),
-            Ok(Some(leader)) => leader,
+    fn run(&self, job: &[u8]) -> io::Result<()> {
+        let mut family = match Family::start(job) {
+            Ok(family) => family,
             Err(error) => {
-                say(&self.host, &[Word::Failed(Step::Prepare, number_of(&error)), Word::Gone]);
+                News::of(&[Word::Failed(Step::Prepare, number_of(&error)), Word::Gone]).tell(&self.host);
                 return Ok(());
             }
         };
-        // So readers of its output see its end.
-        drop((output, theirs));
-        let mut family = Family { leader, answer: Some(File::from(answer)) };
         loop {
-            let [is_asked, has_ended, has_answered] = self.wait(family.answer.as_ref())?;
-            let mut words = Vec::new();
+            let [is_asked, has_ended, has_answered, has_written] = self.wait(&family)?;
+            let mut news = News::default();
             if has_answered {
-                words.extend(family.take_answer());
+                news.words.extend(family.take_answer());
             }
-            let is_gone = has_ended && self.reap(&mut family, &mut words)?;
+            if has_written {
+                family.give_up_output(&mut news);
+            }
+            let is_gone = has_ended && self.reap(&mut family, &mut news)?;
             if is_gone {
-                words.push(Word::Gone);
+                news.words.push(Word::Gone);
             }
-            say(&self.host, &words);
+            news.tell(&self.host);
             if is_gone {
                 return Ok(());
             }
@@ -136,23 +152,27 @@ impl Subreaper {
         }
     }
 
-    /// Whether the host has said something, a child has ended, and the program runs or cannot.
-    fn wait(&self, answer: Option<&File>) -> io::Result<[bool; 3]> {
+    /// Whether the host has said something, a child has ended, the program runs or cannot, and it has written for the first time.
+    fn wait(&self, family: &Family) -> io::Result<[bool; 4]> {
         let mut waiting = vec![readable(&self.host), readable(&self.ended)];
-        waiting.extend(answer.map(readable));
+        waiting.extend(family.answer.iter().map(readable));
+        let output = waiting.len();
+        waiting.extend(family.output.iter().flat_map(UnusedOutput::reading_ends).map(readable));
         wait_for(&mut waiting, None)?;
-        Ok([0, 1, 2].map(|index| waiting.get(index).is_some_and(|waited| !waited.revents().is_empty())))
+        let is_ready = |some: &[PollFd<'_>]| some.iter().any(|waited| !waited.revents().is_empty());
+        Ok([&waiting[..1], &waiting[1..2], &waiting[2..output], &waiting[output..]].map(is_ready))
     }
 
     /// Whether nothing is left.
-    fn reap(&self, family: &mut Family, words: &mut Vec<Word>) -> io::Result<bool> {
+    fn reap(&self, family: &mut Family, news: &mut News) -> io::Result<bool> {
         // Before the children are looked at: the end of a later one is told again.
         self.ended.read_signal()?;
         loop {
             match wait(WaitOptions::NOHANG) {
                 Ok(Some((pid, status))) if pid == family.leader => {
-                    words.extend(family.take_answer());
-                    words.push(Word::Ended(exit(ExitStatus::from_raw(status.as_raw()))));
+                    news.words.extend(family.take_answer());
+                    family.give_up_output(news);
+                    news.words.push(Word::Ended(exit(ExitStatus::from_raw(status.as_raw()))));
                 }
                 Ok(Some(_)) => {}
                 Ok(None) => return Ok(false),
@@ -164,15 +184,16 @@ impl Subreaper {
 
     /// Kills everything there is.
     fn end(&self, family: &mut Family) -> io::Result<()> {
-        let (mut pause, mut words) = (ROUND_MIN, Vec::new());
+        let mut pause = ROUND_MIN;
         loop {
             // Parents before their children, which then come to this process.
             for child in children() {
                 let _ = kill_process(child, Signal::KILL);
             }
             wait_for(&mut [readable(&self.ended)], Timespec::try_from(pause).ok())?;
-            let is_gone = self.reap(family, &mut words)?;
-            say(&self.host, &std::mem::take(&mut words));
+            let mut news = News::default();
+            let is_gone = self.reap(family, &mut news)?;
+            news.tell(&self.host);
             if is_gone {
                 return Ok(());
             }
@@ -182,12 +203,26 @@ impl Subreaper {
 }
 
 impl Family {
+    fn start(job: &[u8]) -> io::Result<Family> {
+        let (output, (answer, theirs)) = (UnusedOutput::new()?, pipe_with(PipeFlags::CLOEXEC)?);
+        let parent = getpid();
+        let Some(leader) = fork::fork()? else { exec::begin(job, output.writing_ends(), parent, theirs) };
+        Ok(Family { leader, answer: Some(File::from(answer)), output: Some(output) })
+    }
+
+    fn give_up_output(&mut self, news: &mut News) {
+        if let Some(output) = self.output.take() {
+            news.pipes = output.give_up();
+            news.words.push(if news.pipes.is_some() { Word::Writes } else { Word::Silent });
+        }
+    }
+
     fn take_answer(&mut self) -> Option<Word> {
-        let mut answer = Vec::new();
+        let mut answer = [0; exec::FAILURE_BYTES];
         // One that was killed before it had a program has said nothing, and its end tells.
-        let _ = self.answer.take()?.read_to_end(&mut answer);
+        let length = self.answer.take()?.read(&mut answer).unwrap_or(0);
         let runs = Word::Runs(self.leader.as_raw_pid());
-        Some(exec::decode_failure(&answer).map_or(runs, |(step, number)| Word::Failed(step, number)))
+        Some(exec::decode_failure(&answer[..length]).map_or(runs, |(step, number)| Word::Failed(step, number)))
     }
 
     /// A group's number may pass on when none of its processes waits to be reaped here.

@@ -1,17 +1,16 @@
 //! The host's side of a [subreaper](crate::subreaper): gives it a program, and hears what becomes of that.
 
 use crate::children::Owner;
-use crate::descriptors::send;
+use crate::descriptors::{receive_into, send};
 use crate::exec::Step;
 use crate::job::Word;
 use crate::readable::OnDemand;
 use resource_types::Exit;
-use rustix::io::read;
 use rustix::net::{Shutdown, shutdown};
 use rustix::process::{Pid, Signal};
 use std::cell::{Cell, RefCell};
 use std::io;
-use std::os::fd::{AsFd, BorrowedFd};
+use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 use std::rc::Rc;
 use std::time::Duration;
@@ -107,13 +106,19 @@ impl Subreaper {
         self.is_dismissed.get()
     }
 
-    /// Takes what it says of a program until nothing is left of that. One that cannot be heard is dismissed.
-    pub(crate) async fn hear(&self, run: &Run) {
+    /// Takes what it says of a program until nothing is left of that, also when it was reaped before it was heard. One that cannot be heard is dismissed.
+    pub(crate) async fn hear(&self, run: &Run, read_output: impl Fn(Vec<OwnedFd>)) {
         let mut control = OnDemand::new(self.control.as_fd(), Interest::READABLE);
-        while !run.is_gone() {
-            let Some(words) = next_words(&mut control).await else { return self.dismiss() };
-            words.into_iter().for_each(|word| run.take(word));
+        while let Some((words, pipes)) = next_words(&mut control).await {
+            if words.contains(&Word::Writes) {
+                read_output(pipes);
+            }
+            words.iter().for_each(|word| run.take(*word));
+            if words.contains(&Word::Gone) {
+                return;
+            }
         }
+        self.dismiss();
     }
 
     /// It was reaped. What it had not ended itself has come to the host.
@@ -129,20 +134,21 @@ impl Subreaper {
     }
 }
 
-/// `None` when the other end is closed.
-pub(crate) async fn next_words(control: &mut OnDemand<'_>) -> Option<Vec<Word>> {
+/// With the descriptors that came with them. `None` when the other end is closed.
+pub(crate) async fn next_words(control: &mut OnDemand<'_>) -> Option<(Vec<Word>, Vec<OwnedFd>)> {
     let mut bytes = [0; WORDS * Word::BYTES];
     // Each is written as a whole, and there is room for a whole number of them.
-    match control.when_ready(|control| Ok(read(control, &mut bytes)?)).await {
-        Ok(length @ 1..) => Some(bytes[..length].as_chunks().0.iter().map(|word| Word::decode(*word)).collect()),
-        Ok(_) | Err(_) => None,
-    }
+    let Ok((length @ 1.., descriptors)) = control.when_ready(|control| receive_into(control, &mut bytes)).await else {
+        return None;
+    };
+    Some((bytes[..length].as_chunks().0.iter().map(|word| Word::decode(*word)).collect(), descriptors))
 }
 
 impl Run {
     fn take(&self, word: Word) {
         match word {
-            Word::Ready(_) => {}
+            Word::Ready(_) | Word::Writes => {}
+            Word::Silent => self.has_said_all.set(true),
             Word::Runs(group) => self.started.set(Pid::from_raw(group).map(Ok)),
             Word::Failed(step, number) => self.started.set(Some(Err((step, number)))),
             Word::Ended(exit) => self.exit.set(Some(exit)),

@@ -1,6 +1,6 @@
 //! Finds and ends processes by the mark in their environment, where kinship says nothing any more because a host died.
 
-use crate::procfs::{Environment, ProcessStat, all_pids, stat};
+use crate::procfs::{Environment, all_pids, stat};
 use resource_types::environment::{INCARNATION, NODE_DIR};
 use rustix::process::{Pid, PidfdFlags, Signal, getpid, pidfd_open, pidfd_send_signal};
 use std::io;
@@ -39,10 +39,10 @@ impl Mark<'_> {
 }
 
 /// Kills this process, and none that has its number by now.
-pub(crate) fn kill_itself(process: &ProcessStat) {
-    let Some(pid) = Pid::from_raw(process.pid) else { return };
-    let Ok(handle) = pidfd_open(pid, PidfdFlags::empty()) else { return };
-    if stat(process.pid).is_some_and(|now| now.start_time == process.start_time) {
+pub(crate) fn kill_itself(pid: i32, start_time: u64) {
+    let Some(id) = Pid::from_raw(pid) else { return };
+    let Ok(handle) = pidfd_open(id, PidfdFlags::empty()) else { return };
+    if stat(pid).is_some_and(|now| now.start_time == start_time) {
         // It may have ended by itself.
         let _ = pidfd_send_signal(&handle, Signal::KILL);
     }

@@ -130,6 +130,24 @@ async fn output_goes_to_the_log_by_lines() {
 }
 
 #[tokio::test(flavor = "current_thread")]
+async fn the_host_has_the_pipes_of_an_application_from_its_first_output_on() {
+    let node = Node::new();
+    let mut host = Host::start(&node).await;
+    let script = "echo $$ > $D/pid; until test -e $D/speak; do sleep 0.01; done; echo late >&2; exec sleep 1000";
+    host.bring_online(shell(&node, 1, 1, script)).await;
+    let pipe = std::fs::read_link(format!("/proc/{}/fd/2", node.number("pid"))).unwrap();
+    let of_host = format!("/proc/{}/fd", host.pid());
+    let has_pipe = || {
+        let mut open = std::fs::read_dir(&of_host).unwrap().flatten();
+        open.any(|entry| std::fs::read_link(entry.path()).is_ok_and(|file| file == pipe))
+    };
+    assert!(!has_pipe());
+    std::fs::write(node.file("speak"), "").unwrap();
+    assert_eq!(host.line("late").await, (2, "late".to_owned()));
+    assert!(has_pipe());
+}
+
+#[tokio::test(flavor = "current_thread")]
 async fn a_flood_of_output_neither_blocks_nor_bloats_the_host() {
     let node = Node::new();
     let mut host = Host::start(&node).await;

@@ -1,7 +1,7 @@
 //! Health checks that are made and read together.
 
 use crate::scripts::script;
-use crate::support::{Host, Node, eventually, status};
+use crate::support::{Host, Node, eventually, resource, status};
 use host_proto::host::Start;
 use std::fs;
 
@@ -38,6 +38,18 @@ async fn a_check_may_say_more_than_a_pipe_holds() {
     let body = "test $1 = is-alive || exit 0; head -c 200000 /dev/zero >&2; printf '\\nthat was all\\n' >&2; exit 1";
     host.bring_online(Start { is_alive_ms: 100, ..script(&node, 1, 1, body) }).await;
     assert_eq!(host.report(1).await.message, "that was all");
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn what_a_check_has_said_is_logged_when_it_is_cut_off() {
+    let node = Node::new();
+    let mut host = Host::start(&node).await;
+    let check = "echo $QUORATE_RESOURCE waits; touch $D/said-$QUORATE_RESOURCE_ID; exec sleep 600";
+    checked_together(&node, &mut host, check).await;
+    let said = node.file(&format!("said-{}", resource(CHECKED)));
+    eventually("the last one has said it", || said.exists());
+    host.ask_terminate(CHECKED, 1).await;
+    host.line(&format!("resource {CHECKED} waits")).await;
 }
 
 #[tokio::test(flavor = "current_thread")]

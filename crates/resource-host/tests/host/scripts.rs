@@ -212,6 +212,16 @@ async fn what_online_leaves_running_belongs_to_the_resource() {
     }
 }
 
+#[tokio::test(flavor = "current_thread")]
+async fn what_a_silent_online_leaves_running_is_heard_later() {
+    let node = Node::new();
+    let mut host = Host::start(&node).await;
+    let body = "test $1 = online || exit 0; (until test -e $D/speak; do sleep 0.01; done; echo late) & exit 0";
+    host.bring_online(script(&node, 1, 1, body)).await;
+    fs::write(node.file("speak"), "").unwrap();
+    assert_eq!(host.line("late").await, (1, "late".to_owned()));
+}
+
 /// What is elsewhere is a file here, which no signal removes. `terminate` fails as long as `stuck` is there.
 const ELSEWHERE: &str = "case $1 in online) touch $D/elsewhere-$QUORATE_RESOURCE_ID;; \
                          terminate) test ! -e $D/stuck || { echo stuck >&2; exit 1; }; rm -f $D/elsewhere-$QUORATE_RESOURCE_ID;; \
