@@ -19,6 +19,7 @@ use address::journal;
 use model::BootTime;
 use model::release::{HOST_LIFE_MS, HOST_PATIENCE_MS};
 use resource_types::environment::{INCARNATION, NODE_DIR};
+use rustix::io::ioctl_fionread;
 use rustix::process::{PidfdFlags, Signal, getpid, getppid, pidfd_open, pidfd_send_signal};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -223,15 +224,17 @@ impl Guard {
     fn handle_timer(&mut self) -> io::Result<()> {
         let Some(until) = self.lease.filter(|_| !self.terminating) else { return Ok(()) };
         let now = boot_now();
-        if now >= until.plus_ms(HOST_LIFE_MS) {
-            if self.letting_go {
-                self.kill_round();
-            } else {
-                self.kill_host();
-            }
+        let host_lives_until = until.plus_ms(HOST_LIFE_MS);
+        if now >= host_lives_until && !self.letting_go {
+            self.kill_host();
         } else if now >= until.plus_ms(HOST_PATIENCE_MS) {
             self.kill_round();
-            set_boot_timer(self.timer.get_ref(), until.plus_ms(HOST_LIFE_MS))?;
+            if has_unread_lines() {
+                // The round may not have been whole.
+                set_boot_timer(self.timer.get_ref(), now)?;
+            } else if now < host_lives_until {
+                set_boot_timer(self.timer.get_ref(), host_lives_until)?;
+            }
         }
         Ok(())
     }
@@ -293,6 +296,10 @@ impl Guard {
             subreapers.iter().for_each(|subreaper| kill_itself(subreaper.pid, subreaper.start_time));
         }
         found |= !subreapers.is_empty();
+        // One of them may be `Terminating`, and some of these processes the calls that follow it.
+        if has_unread_lines() {
+            return true;
+        }
         let mark = Mark { node_dir: &self.node_dir, incarnation: Some(&self.incarnation) };
         let spared = [self.host.as_ref().map(|(pid, _)| *pid), Some(getpid().as_raw_pid())];
         for process in processes.iter().filter(alive).filter(|process| !is_subreaper(process)) {
@@ -303,6 +310,10 @@ impl Guard {
         }
         found
     }
+}
+
+fn has_unread_lines() -> bool {
+    ioctl_fionread(io::stdin()).is_ok_and(|bytes| bytes > 0)
 }
 
 #[cfg(test)]

@@ -46,7 +46,7 @@ pub(crate) struct Starter {
 pub(crate) enum Permit {
     /// While the lease is held.
     Lease,
-    /// They only end something.
+    /// They only end something. They get no cgroup, because the guard may still be killing all that is in the one of this life.
     Always,
 }
 
@@ -85,9 +85,8 @@ impl AttemptProcesses {
     }
 
     fn make_cgroup(&self) -> Result<(), Failure> {
-        let Some(life) = self.starter.children.cgroup.as_ref().filter(|_| self.cgroup.borrow().is_none()) else {
-            return Ok(());
-        };
+        let needs_one = self.permit == Permit::Lease && self.cgroup.borrow().is_none();
+        let Some(life) = self.starter.children.cgroup.as_ref().filter(|_| needs_one) else { return Ok(()) };
         let made = life.create_for_resource(self.owner.resource).map_err(|error| {
             Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("its cgroup cannot be made: {error}"))
         })?;

@@ -4,6 +4,8 @@ use crate::support::{Host, Node, eventually, group, groups, resource, runs, sign
 use host_proto::host::Start;
 use model::Value;
 use proto::log::resource_report::Status;
+use rustix::fs::{CWD, Mode, mkfifoat};
+use rustix::io::ioctl_fionread;
 use rustix::process::Signal;
 use std::fs;
 use std::time::{Duration, Instant};
@@ -252,6 +254,32 @@ async fn what_a_script_started_elsewhere_is_terminated_before_the_last_word() {
         assert_eq!(node.text("order"), "resource 3\nresource 1\n", "what started last ends first");
         node.peer.send_to(&signed.acknowledgement(), from).unwrap();
         node.expect_nothing_left();
+    }
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn a_guard_that_is_slow_to_kill_spares_the_calls_of_terminate() {
+    for without_cgroups in [false, true] {
+        let node = Node::new();
+        let mut host = Host::start_in(&node, without_cgroups).await;
+        let body = "case $1 in online) sleep 1000 >/dev/null 2>&1 & ;; \
+                    terminate) until test -e $D/go; do sleep 0.01; done;; esac; exit 0";
+        host.bring_online(script(&node, 1, 1, body)).await;
+        // The guard reads this file when it begins to kill, and waits there while this end is open.
+        let addresses = node.file("resource-host.addresses");
+        mkfifoat(CWD, &addresses, Mode::RWXU).unwrap();
+        let holding_up = fs::File::options().read(true).write(true).open(&addresses).unwrap();
+        let to_guard = fs::File::open(format!("/proc/{}/fd/0", node.guard())).unwrap();
+        // The host waits a second for this one, and meanwhile the lease ends.
+        signal(node.busy_subreaper(), Signal::STOP);
+        host.cut_lease(resource_host::boot_now().plus_ms(900)).await;
+        drop(host.close());
+        eventually("it is called", || calls(&node).contains(&"terminate".to_owned()));
+        fs::remove_file(&addresses).unwrap();
+        drop(holding_up);
+        eventually("the guard listens again", || ioctl_fionread(&to_guard) == Ok(0));
+        fs::write(node.file("go"), "").unwrap();
+        assert_eq!(node.released().0.released.groups, groups(&[(1, 5)]));
     }
 }
 
