@@ -5,6 +5,7 @@ use rustix::fs::{StatVfsMountFlags, statvfs};
 use rustix::io::Errno;
 use rustix::mount::{MountFlags, mount, mount_bind_recursive, mount_remount};
 use rustix::process::{WaitOptions, wait};
+use std::collections::BTreeSet;
 use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
@@ -97,7 +98,7 @@ fn prepare_files(name: &str, files: &Path) -> io::Result<()> {
 /// Makes the host's root file system read-only here, except for its temporary folders: what a node wrote there would outlive the lab, and the
 /// next lab would find it.
 fn protect_host() -> io::Result<()> {
-    for folder in [Path::new("/tmp"), &std::env::temp_dir()] {
+    for folder in BTreeSet::from([Path::new("/tmp"), &std::env::temp_dir()]) {
         mount_bind_recursive(folder, folder)?;
     }
     // A user namespace may not lift these (`mount_namespaces(7)`).
