@@ -150,20 +150,7 @@ impl Host {
         events: Events,
         runtime: Handle,
     ) -> Result<Host> {
-        let mut host = Host {
-            settings,
-            events,
-            runtime,
-            frames: None,
-            connection: None,
-            pid: HostPid::default(),
-            protocol: Arc::default(),
-            finished: Arc::default(),
-            is_closed: Arc::default(),
-            peers: heartbeat_addresses(peers),
-            name_server: None,
-            is_older: false,
-        };
+        let mut host = Host::unconnected(settings, heartbeat_addresses(peers), events, runtime);
         host.restart(heartbeats)?;
         Ok(host)
     }
@@ -177,22 +164,27 @@ impl Host {
         runtime: Handle,
     ) -> Result<Host> {
         let RunningHost { pid, protocol, socket, lease, peers, unread } = running;
-        let mut host = Host {
+        let mut host = Host::unconnected(settings, peers, events, runtime);
+        (host.protocol, host.is_older) = (Arc::new(AtomicU32::new(protocol)), older_host::is_older(pid));
+        host.connect(HostProcess::Inherited(pid), pid, socket, lease, unread, heartbeats)?;
+        Ok(host)
+    }
+
+    fn unconnected(settings: HostSettings, peers: Vec<String>, events: Events, runtime: Handle) -> Host {
+        Host {
             settings,
             events,
             runtime,
             frames: None,
             connection: None,
             pid: HostPid::default(),
-            protocol: Arc::new(AtomicU32::new(protocol)),
+            protocol: Arc::default(),
             finished: Arc::default(),
             is_closed: Arc::default(),
             peers,
             name_server: None,
-            is_older: older_host::is_older(pid),
-        };
-        host.connect(HostProcess::Inherited(pid), pid, socket, lease, unread, heartbeats)?;
-        Ok(host)
+            is_older: false,
+        }
     }
 
     pub fn node(&self) -> NodeId {
