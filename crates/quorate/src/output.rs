@@ -20,12 +20,18 @@ pub(crate) struct Output {
     error_colour: bool,
     /// Notes and spinners are only for a terminal.
     pub(crate) error_terminal: bool,
-    /// Nothing is written but failures.
-    is_muted: bool,
-    /// The program ends when nobody reads stdout any more.
-    needs_reader: bool,
-    /// Where answers go in place of stdout; then there are no notes.
-    kept: Option<Rc<RefCell<String>>>,
+    answers: Answers,
+}
+
+/// Where answers go. There are notes only beside those on stdout.
+#[derive(Clone, Debug)]
+enum Answers {
+    /// `needs_reader`: the program ends when nobody reads them any more.
+    Stdout {
+        needs_reader: bool,
+    },
+    Kept(Rc<RefCell<String>>),
+    Nowhere,
 }
 
 impl Output {
@@ -39,9 +45,7 @@ impl Output {
             page,
             error_colour: error_terminal && !no_colour,
             error_terminal,
-            is_muted: false,
-            needs_reader: true,
-            kept: None,
+            answers: Answers::Stdout { needs_reader: true },
         }
     }
 
@@ -53,21 +57,23 @@ impl Output {
             page: Page { columns: None, colour: false },
             error_colour: false,
             error_terminal: false,
-            is_muted: false,
-            needs_reader: false,
-            kept: Some(Rc::clone(&kept)),
+            answers: Answers::Kept(Rc::clone(&kept)),
         };
         (output, kept)
     }
 
     /// For a command that only plans: what it would say is not true yet, and it asks no questions.
     pub(crate) fn muted(&self) -> Output {
-        Output { is_muted: true, error_terminal: false, ..self.clone() }
+        Output { answers: Answers::Nowhere, error_terminal: false, ..self.clone() }
     }
 
     /// For a command that must not end halfway, even if nobody reads what it says.
     pub(crate) fn outlasting_its_reader(&self) -> Output {
-        Output { needs_reader: false, ..self.clone() }
+        let mut output = self.clone();
+        if let Answers::Stdout { needs_reader } = &mut output.answers {
+            *needs_reader = false;
+        }
+        output
     }
 
     pub(crate) fn is_json(&self) -> bool {
@@ -98,25 +104,23 @@ impl Output {
 
     /// A reader that has gone away (`quorate events | head`) is no failure: there is no reader left.
     pub(crate) fn text(&self, text: &str) {
-        if self.is_muted {
-            return;
-        }
-        if let Some(kept) = &self.kept {
-            kept.borrow_mut().push_str(text);
-            return;
-        }
-        let mut stdout = std::io::stdout().lock();
-        if writeln!(stdout, "{text}").and_then(|()| stdout.flush()).is_err() && self.needs_reader {
-            std::process::exit(0);
+        match &self.answers {
+            Answers::Stdout { needs_reader } => {
+                let mut stdout = std::io::stdout().lock();
+                if writeln!(stdout, "{text}").and_then(|()| stdout.flush()).is_err() && *needs_reader {
+                    std::process::exit(0);
+                }
+            }
+            Answers::Kept(kept) => kept.borrow_mut().push_str(text),
+            Answers::Nowhere => {}
         }
     }
 
     /// A line on stderr for people.
     pub(crate) fn note(&self, text: &str) {
-        if self.is_muted || self.kept.is_some() {
-            return;
+        if let Answers::Stdout { .. } = self.answers {
+            let _ = writeln!(std::io::stderr().lock(), "{text}");
         }
-        let _ = writeln!(std::io::stderr().lock(), "{text}");
     }
 
     /// A user can read and answer.
