@@ -12,7 +12,8 @@ use serde_json::{Value as Json, json};
 use std::path::PathBuf;
 use std::time::Duration;
 
-const ONLINE_DEADLINE: Duration = Duration::from_secs(400);
+/// Pacemaker takes more than six minutes for 1,000 resources.
+const ONLINE_DEADLINE: Duration = Duration::from_secs(1_200);
 /// Commands of an administrator's script at the same time.
 const AT_ONCE: usize = 8;
 
