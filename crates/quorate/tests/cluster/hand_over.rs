@@ -114,9 +114,13 @@ fn a_node_lost_after_a_hand_over_is_replaced_as_fast_as_any() {
     services.json(node, &["node", "hand-over"]);
     let lease_left = |services: &Services| number(&services.json(node, &["status"])["lease_remaining_ms"]);
     wait_until("the lease is of the usual length", DEADLINE, || (lease_left(&services) <= 1_000).then_some(()));
+    // Each look is compared with the one before: a single look may catch the lease at its longest.
+    let mut last = lease_left(&services);
     for _ in 0..3 {
-        let before = lease_left(&services);
-        wait_until("it is renewed", DEADLINE, || (lease_left(&services) > before).then_some(()));
+        wait_until("it is renewed", DEADLINE, || {
+            let before = std::mem::replace(&mut last, lease_left(&services));
+            (last > before).then_some(())
+        });
     }
     services.node(node).end_with_everything();
     let lost = Instant::now();
