@@ -27,22 +27,22 @@ impl Mark<'_> {
         Ok(all_pids()?.into_iter().filter(|pid| *pid != own && self.is_on(*pid)).collect())
     }
 
-    /// Kills a process if it (still) has the mark: the number may have passed to another process in between.
+    /// Kills a process if it still has the mark.
     pub(crate) fn kill(&self, pid: i32) {
-        let Some(pid) = Pid::from_raw(pid) else { return };
-        let Ok(handle) = pidfd_open(pid, PidfdFlags::empty()) else { return };
-        if self.is_on(pid.as_raw_pid()) {
-            // It may have ended by itself.
-            let _ = pidfd_send_signal(&handle, Signal::KILL);
-        }
+        kill_if(pid, || self.is_on(pid));
     }
 }
 
 /// Kills this process, and none that has its number by now.
 pub(crate) fn kill_itself(pid: i32, start_time: u64) {
-    let Some(id) = Pid::from_raw(pid) else { return };
-    let Ok(handle) = pidfd_open(id, PidfdFlags::empty()) else { return };
-    if stat(pid).is_some_and(|now| now.start_time == start_time) {
+    kill_if(pid, || stat(pid).is_some_and(|now| now.start_time == start_time));
+}
+
+/// Asks only when it holds the process: before that, the number may pass to another one.
+fn kill_if(pid: i32, is_meant: impl FnOnce() -> bool) {
+    let Some(pid) = Pid::from_raw(pid) else { return };
+    let Ok(handle) = pidfd_open(pid, PidfdFlags::empty()) else { return };
+    if is_meant() {
         // It may have ended by itself.
         let _ = pidfd_send_signal(&handle, Signal::KILL);
     }
