@@ -28,7 +28,7 @@ pub(crate) struct Output {
 
 impl Output {
     pub(crate) fn new(pipes: Vec<OwnedFd>, receive_line: LineReceiver) -> io::Result<Output> {
-        // The kernel drops what a process has no room for.
+        // At the limit of open files, the kernel refuses to send them or drops them on arrival.
         let [stdout, stderr] = pipes.try_into().map_err(|_| Errno::MFILE)?;
         [&stdout, &stderr].into_iter().try_for_each(|pipe| ioctl_fionbio(pipe, true))?;
         Ok(Output { stdout, stderr, receive_line })

@@ -69,8 +69,8 @@ impl News {
         let bytes: Vec<u8> = self.words.iter().flat_map(|word| word.encode()).collect();
         let pipes: Vec<_> = self.pipes.iter().flatten().map(AsFd::as_fd).collect();
         if !bytes.is_empty() {
-            // The host may be gone: then nobody needs to hear it.
-            let _ = send(host, &bytes, &pipes);
+            // The kernel may refuse the pipes (ETOOMANYREFS): the host waits for the words all the same. One that is gone needs neither.
+            let _ = send(host, &bytes, &pipes).or_else(|_| send(host, &bytes, &[]));
         }
     }
 }

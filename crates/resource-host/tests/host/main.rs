@@ -5,6 +5,7 @@ mod applications;
 mod checkpoints;
 mod checks;
 mod containers;
+mod file_limit;
 mod hanging;
 mod letting_go;
 mod libraries;

@@ -323,8 +323,13 @@ impl Host {
 
     /// One with this variable, which holds no lease yet.
     pub async fn start_with(node: &Node, name: &str, value: &str) -> Host {
-        let script = node.file("host-with-a-variable");
-        lab::write_script(&script, &format!("#!/bin/sh\nexport {name}='{value}'\nexec {PROGRAM} \"$@\"\n"));
+        Host::start_through(node, &format!("env {name}='{value}'")).await
+    }
+
+    /// One that this command executes, and that holds no lease yet.
+    pub async fn start_through(node: &Node, command: &str) -> Host {
+        let script = node.file("wrapped-host");
+        lab::write_script(&script, &format!("#!/bin/sh\nexec {command} {PROGRAM} \"$@\"\n"));
         Host::launch_program(node, &script).greeted(node, false).await
     }
 
