@@ -111,9 +111,10 @@ fn a_virtual_machine_runs_on_while_its_group_moves() {
     // A crash is no move: nothing of an earlier copy comes back.
     let before = machine.runs();
     kill(before.pid, Signal::KILL);
-    wait_until("it has started afresh", DEADLINE, || {
-        machine.signs().last().copied().filter(|now| now.pid != before.pid && now.count < before.count)
+    let first = wait_until("it runs in another process", DEADLINE, || {
+        machine.signs().into_iter().rev().take_while(|sign| sign.pid != before.pid).last()
     });
+    assert!(first.count < before.count, "it starts afresh: {first:?} after {before:?}");
 }
 
 #[test]
