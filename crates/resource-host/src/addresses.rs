@@ -171,6 +171,7 @@ impl AttemptAddresses {
 
     /// Nothing else of this host has the address.
     async fn put_on_free(&self, order: AddressOrder) -> Result<Box<dyn ServedAddress>, Failure> {
+        self.host.keeper.load_gates().await.map_err(|error| kernel_failure("the gates cannot be loaded", &error))?;
         let changes =
             self.host.changes().map_err(|error| kernel_failure("the interfaces cannot be watched", &error))?;
         let held = self.host.held();

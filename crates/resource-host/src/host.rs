@@ -222,6 +222,9 @@ impl Host {
         keeper.tell_guard(children.guard_pipe()?);
         let addresses =
             Rc::new(HostAddresses::new(keeper, Rc::clone(&lease), Rc::new(HostNames::new()), &node.state_dir));
+        // While there is no hurry. If it fails, the first address tries again.
+        let loading = Rc::clone(&addresses);
+        spawn_local(async move { loading.keeper().load_gates().await });
         let services = HostServices::new(Rc::clone(&lease), Rc::clone(&children), Rc::clone(&node), Rc::clone(&outbox));
         let services = Rc::new(services);
         let (file_limit, shared) = (raise_file_limit(), SharedPrograms::default());

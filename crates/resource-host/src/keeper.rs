@@ -22,7 +22,7 @@ use std::os::fd::OwnedFd;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
-use tokio::sync::oneshot;
+use tokio::sync::{Mutex, oneshot};
 
 /// The kernel removes an address so long after the lease would have ended: it counts whole seconds, and its gate has shut by
 /// then.
@@ -33,6 +33,9 @@ const LIFETIME_RENEWED_MS: u64 = 500;
 type Answer<T> = oneshot::Sender<io::Result<T>>;
 
 enum Order {
+    /// Answers whether it has neither gates nor the programs to make them.
+    NeedsPrograms(Answer<bool>),
+    Programs(Box<Prepared>, Answer<()>),
     /// Answers with what shuts its gate.
     PutOn(ClientAddress, Answer<gate::Form>),
     /// Another program took it off: not prolonged before it is put back.
@@ -51,6 +54,9 @@ enum Order {
 pub(crate) struct Keeper {
     orders: Sender<Order>,
     renewals: Arc<Renewals>,
+    name: GateName,
+    /// Held while the programs of the gates are loaded.
+    loading: Mutex<()>,
 }
 
 impl Keeper {
@@ -59,7 +65,7 @@ impl Keeper {
         let (orders, received) = channel();
         let work = Work {
             prepared: None,
-            name,
+            name: name.clone(),
             renewals: Arc::clone(&renewals),
             guard: None,
             gate: None,
@@ -73,7 +79,7 @@ impl Keeper {
             urgent::make_this_thread_urgent();
             work.run(&received);
         })?;
-        Ok(Keeper { orders, renewals })
+        Ok(Keeper { orders, renewals, name, loading: Mutex::new(()) })
     }
 
     /// Renewals are told to this guard from now on.
@@ -81,6 +87,18 @@ impl Keeper {
         // A keeper that has ended does not take it.
         let _ = self.orders.send(Order::Guard(pipe));
         self.wake();
+    }
+
+    /// Loads the programs of the gates, unless that is done. Another thread does the work: on a busy machine it can take longer than a lease, and the
+    /// keeper would take no renewal meanwhile.
+    pub(crate) async fn load_gates(&self) -> io::Result<()> {
+        let _loading = self.loading.lock().await;
+        if !self.ask(Order::NeedsPrograms).await? {
+            return Ok(());
+        }
+        let name = self.name.clone();
+        let prepared = tokio::task::spawn_blocking(move || gate::prepare(&name)).await?;
+        self.ask(|answer| Order::Programs(Box::new(prepared), answer)).await
     }
 
     /// Guards the address, puts it on and opens its gate until the end of the lease.
@@ -146,7 +164,7 @@ enum Place {
 
 struct Work {
     name: GateName,
-    /// Loaded while there is no hurry.
+    /// From [`Keeper::load_gates`].
     prepared: Option<Prepared>,
     renewals: Arc<Renewals>,
     guard: Option<OwnedFd>,
@@ -163,7 +181,6 @@ struct Work {
 impl Work {
     fn run(mut self, orders: &Receiver<Order>) {
         let mut pipe_open = true;
-        let mut prepared = false;
         loop {
             let lease = self.renewals.until();
             if lease != self.opened {
@@ -176,11 +193,6 @@ impl Work {
                     Err(std::sync::mpsc::TryRecvError::Empty) => break,
                     Err(std::sync::mpsc::TryRecvError::Disconnected) => return,
                 }
-            }
-            if lease.is_some() && !prepared {
-                prepared = true;
-                self.prepared = self.gate.is_none().then(|| gate::prepare(&self.name));
-                continue;
             }
             pipe_open = self.wait(pipe_open);
         }
@@ -239,6 +251,11 @@ impl Work {
     fn handle(&mut self, order: Order) {
         // The attempt that asked may be gone; then the address is taken off with it.
         match order {
+            Order::NeedsPrograms(answer) => drop(answer.send(Ok(self.gate.is_none() && self.prepared.is_none()))),
+            Order::Programs(prepared, answer) => {
+                self.prepared = Some(*prepared);
+                drop(answer.send(Ok(())));
+            }
             Order::PutOn(address, answer) => drop(answer.send(self.put_on(address))),
             Order::Miss(address, answer) => drop(answer.send(self.miss(address))),
             Order::PutBack(address, answer) => drop(answer.send(self.put_back(address))),
@@ -287,6 +304,7 @@ impl Work {
         let until = self.renewals.until().ok_or_else(no_lease)?;
         let lifetime_s = lifetime_s(until).ok_or_else(no_lease)?;
         if self.gate.is_none() {
+            // They are missing only if the gates were removed, or could not be made, since this address asked for them.
             let prepared = self.prepared.take().unwrap_or_else(|| gate::prepare(&self.name));
             self.gate = Some(prepared.create(None)?);
         }
