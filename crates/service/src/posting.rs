@@ -12,7 +12,7 @@ const CHARACTERS_SHOWN: usize = 200;
 
 /// The server that is asked has to accept it: a redirect counts as a failure. A reason never has the URL in it, which may be a secret.
 pub async fn post(url: &str, headers: &[(&str, &str)], body: Vec<u8>) -> Result<(), String> {
-    let mut request = client()?.post(url).header("Content-Type", "application/json").body(body);
+    let mut request = client(url)?.post(url).header("Content-Type", "application/json").body(body);
     for (name, value) in headers {
         request = request.header(*name, *value);
     }
@@ -25,18 +25,26 @@ pub async fn post(url: &str, headers: &[(&str, &str)], body: Vec<u8>) -> Result<
     Err(refusal(status, &said))
 }
 
-/// One for all, which keeps its connections.
-fn client() -> Result<&'static Client, String> {
-    static CLIENT: OnceLock<Result<Client, String>> = OnceLock::new();
-    let made = CLIENT.get_or_init(|| {
-        // A process may have chosen already.
-        #[allow(deprecated, reason = "the other one needs more tools to build")]
-        drop(rustls::crypto::ring::default_provider().install_default());
-        let agent = concat!("quorate/", env!("CARGO_PKG_VERSION"));
-        let client = Client::builder().timeout(TIMEOUT).redirect(Policy::none()).user_agent(agent);
-        client.build().map_err(|error| in_words(&error))
-    });
-    made.as_ref().map_err(Clone::clone)
+/// One for all URLs with TLS and one for those without, which keep their connections. The second needs no CA certificates, which a minimal system
+/// lacks. A failure is not kept: they may be installed later.
+fn client(url: &str) -> Result<&'static Client, String> {
+    static WITH_TLS: OnceLock<Client> = OnceLock::new();
+    static PLAIN: OnceLock<Client> = OnceLock::new();
+    let is_plain = url.get(..5).is_some_and(|scheme| scheme.eq_ignore_ascii_case("http:"));
+    let kept = if is_plain { &PLAIN } else { &WITH_TLS };
+    if let Some(client) = kept.get() {
+        return Ok(client);
+    }
+    // A process may have chosen already.
+    #[allow(deprecated, reason = "the other one needs more tools to build")]
+    drop(rustls::crypto::ring::default_provider().install_default());
+    let agent = concat!("quorate/", env!("CARGO_PKG_VERSION"));
+    let builder = || Client::builder().timeout(TIMEOUT).redirect(Policy::none()).user_agent(agent);
+    // With the certificates wherever there are any: a proxy may need them.
+    let client =
+        builder().build().or_else(|error| if is_plain { builder().tls_certs_only([]).build() } else { Err(error) });
+    let client = client.map_err(|error| in_words(&error))?;
+    Ok(kept.get_or_init(|| client))
 }
 
 fn unsent(error: &reqwest::Error) -> String {
