@@ -1,6 +1,7 @@
 //! Agents that no cluster of this version runs, and what takes their place.
 
 use crate::definition::Definition;
+use resource_types::ADDRESS_TYPES;
 use resource_types::ocf::AgentName;
 
 /// Why an agent cannot be a resource.
@@ -18,12 +19,14 @@ struct Row {
     agents: &'static [&'static str],
 }
 
+const IPV4_TYPE: &str = ADDRESS_TYPES[0];
+const IPV6_TYPE: &str = ADDRESS_TYPES[1];
 const ADDRESS: &str = "an address outlives the processes of a node, so it needs more than a lease, and the cluster has a resource type of its own for it";
 
 /// Of the provider `heartbeat`, which is Debian's package `resource-agents`.
 const REFUSED: &[Row] = &[
-    Row { why: ADDRESS, instead: Some("IP Address"), agents: &["IPaddr", "IPaddr2", "VIPArip"] },
-    Row { why: ADDRESS, instead: Some("IPv6 Address"), agents: &["IPv6addr"] },
+    Row { why: ADDRESS, instead: Some(IPV4_TYPE), agents: &["IPaddr", "IPaddr2", "VIPArip"] },
+    Row { why: ADDRESS, instead: Some(IPV6_TYPE), agents: &["IPv6addr"] },
     Row {
         why: "a disk outlives the processes of a node, so it needs more than a lease, and no other node could know that it is free",
         instead: None,

@@ -7,14 +7,13 @@ use cluster_state::State;
 use cluster_state::command::MemberCommand;
 use model::{BootTime, Incarnation, NodeId, ResourceId, Version, fold};
 use node::Input;
-use resource_types::check_power_agent;
+use resource_types::{POWER_AGENT, check_power_agent};
 use std::collections::BTreeMap;
 use std::io::Write;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 use tokio::time::{MissedTickBehavior, interval};
 
-const TYPE: &str = "Power Agent";
 const LOOK_AGAIN: Duration = Duration::from_millis(500);
 /// An agent needs some seconds itself, and the lease of a node nearby has ended before.
 const WORTH_MS: u64 = 3_000;
@@ -67,7 +66,7 @@ fn is_awaited(api: &ClientApi, state: &State, node: NodeId, now: BootTime) -> bo
 
 fn agent_of(api: &ClientApi, state: &State, node: NodeId) -> Option<Result<Agent, String>> {
     let name = &state.config().nodes.get(&node)?.name;
-    let of_type = state.config().resources.values().filter(|resource| resource.type_name == TYPE);
+    let of_type = state.config().resources.values().filter(|resource| resource.type_name == POWER_AGENT);
     let is_for = |id: ResourceId| state.private_sz(id, "Node").is_some_and(|of| fold::equals(&of, name));
     let resource = of_type.map(|resource| resource.id).find(|id| is_for(*id))?;
     let text = |name: &str| state.private_sz(resource, name).unwrap_or_default();

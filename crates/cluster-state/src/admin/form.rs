@@ -8,6 +8,7 @@ use crate::command::{Form, NewNode, PropertyScope};
 use crate::outcome::Reply;
 use api::keys::{self, Object};
 use model::{Message, Refused, Value, Version, Win32Code, fold, group_type, name, say};
+use resource_types::NETWORK_NAME;
 
 impl Apply<'_> {
     pub(crate) fn apply_form(&mut self, form: &Form) -> Result<Reply, Refused> {
@@ -134,7 +135,7 @@ fn write_core_objects(draft: &mut Draft, form: &Form) -> Result<(), Refused> {
     let resource = Object::Resource(form.cluster_name_resource);
     draft.create(&resource)?;
     draft.set(&resource, keys::NAME, Value::Sz("Cluster Name".into()))?;
-    draft.set(&resource, keys::TYPE, Value::Sz("Network Name".into()))?;
+    draft.set(&resource, keys::TYPE, Value::Sz(NETWORK_NAME.into()))?;
     draft.set(&resource, keys::FLAGS, Value::Dword(keys::FLAG_CORE))?;
     draft.change_property(&resource, PropertyScope::Private, "Name", Some(Value::Sz(form.cluster_name.clone())))
 }

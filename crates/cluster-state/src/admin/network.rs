@@ -13,13 +13,13 @@ use core::net::IpAddr;
 use model::ObjectKind;
 use model::property;
 use model::{NetworkId, NodeId, Refused, ResourceId, Subnet, Value, Win32Code, fold, name, say};
+use resource_types::ADDRESS_TYPES;
 use std::collections::BTreeSet;
 
 /// CLUSTER_NETWORK_ROLE.
 const CLIENT: u32 = 2;
 
-/// The types of resource that stand in a network, and the properties by which they do.
-const ADDRESS_TYPES: &[&str] = &["IP Address", "IPv6 Address"];
+/// The properties that place an address resource in a network.
 const NETWORK_PROPERTY: &str = "Network";
 const ADDRESS_PROPERTY: &str = "Address";
 

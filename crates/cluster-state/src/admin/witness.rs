@@ -8,10 +8,9 @@ use crate::outcome::Reply;
 use crate::state::State;
 use api::keys::{self, Object};
 use model::{GroupId, Refused, ResourceId, Value, Win32Code, fold, say};
-use resource_types::{CAN_BE_QUORUM, DISK_ID, PHYSICAL_DISK, WITNESS_DISK};
+use resource_types::{CAN_BE_QUORUM, CLOUD_WITNESS, DISK_ID, PHYSICAL_DISK, WITNESS_DISK};
 
 const RULE: &str = "policies 14";
-const CLOUD: &str = "Cloud Witness";
 const ACCOUNT_NAME: &str = "AccountName";
 const SHARE_PATH: &str = "SharePath";
 /// With others it is the same witness.
@@ -105,7 +104,7 @@ impl State {
             let refused = Refused::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message);
             Err(refused.next("quorate quorum set --help"))
         };
-        if fold::equals(&config.type_name, CLOUD) {
+        if fold::equals(&config.type_name, CLOUD_WITNESS) {
             let is_named = self.private_sz(id, ACCOUNT_NAME).is_some_and(|name| !name.is_empty());
             let message = say!(WitnessNeedsProperty { resource: config.name, property: ACCOUNT_NAME });
             return if is_named { Ok(id.to_string()) } else { refuse(message) };

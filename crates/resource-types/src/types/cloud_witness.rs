@@ -6,6 +6,8 @@ use crate::built_in::{BuiltInType, CAN_BE_QUORUM};
 use crate::standing::Standing;
 use model::property::row::text;
 
+pub const CLOUD_WITNESS: &str = "Cloud Witness";
+
 pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
         text("AccountName", "the storage account, or the id of an access key").required(),
@@ -18,7 +20,7 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     ],
     level: 2,
     characteristics: CAN_BE_QUORUM,
-    ..BuiltInType::new("Cloud Witness", "cloud-witness", || Box::new(Standing(check)))
+    ..BuiltInType::new(CLOUD_WITNESS, "cloud-witness", || Box::new(Standing(check)))
 };
 
 fn check(context: &Context) -> Result<(), String> {

@@ -13,6 +13,9 @@ use model::property::row::{SWITCH, dword, file_time, text};
 use model::{Value, Win32Code};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
+/// The types whose resources are addresses in a cluster network.
+pub const ADDRESS_TYPES: [&str; 2] = [IPV4_TYPE.name, IPV6_TYPE.name];
+
 pub(super) const IPV4_TYPE: BuiltInType = BuiltInType {
     private: &[
         text("Address", "IPv4 address; not needed with DHCP").required(),

@@ -20,16 +20,17 @@ mod virtual_machine;
 
 use crate::built_in::BuiltInType;
 
+pub use cloud_witness::CLOUD_WITNESS;
 pub use drbd::{DRBD, DRBD_RESOURCE, DrbdCopies};
 pub(crate) use file_share::{
     CLIENTS, MAX_USERS, OPTIONS, READ_ONLY, REMARK, SHARE_FLAGS, SHARE_NAME, STATE_DIRECTORY, folder, is_nfs,
 };
 pub use file_share::{FILE_SHARE, FILE_SHARE_ADDRESSES, FILE_SHARE_PROTOCOL, FILE_SHARE_SERVER};
 pub use generic_service::{GENERIC_SERVICE, SERVICE_NAME, check_service_name};
-pub use ip_address::RENEW_LEASE;
+pub use ip_address::{ADDRESS_TYPES, RENEW_LEASE};
 pub use network_name::{DNS_RECORDS, NETWORK_NAME, REGISTER_DNS_RECORDS};
 pub use physical_disk::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK, USE_RESERVATIONS};
-pub use power_agent::check_power_agent;
+pub use power_agent::{POWER_AGENT, check_power_agent};
 pub use virtual_machine::{MEMORY as MACHINE_MEMORY, MIGRATION as MACHINE_MIGRATION};
 
 /// In the order of their names.

@@ -6,6 +6,8 @@ use crate::built_in::BuiltInType;
 use crate::standing::Standing;
 use model::property::row::text;
 
+pub const POWER_AGENT: &str = "Power Agent";
+
 pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
         text("Agent", "the program: fence_ipmilan, fence_redfish, fence_vmware_rest ...").required(),
@@ -16,7 +18,7 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
         ),
     ],
     level: 2,
-    ..BuiltInType::new("Power Agent", "power-agent", || Box::new(Standing(check)))
+    ..BuiltInType::new(POWER_AGENT, "power-agent", || Box::new(Standing(check)))
 };
 
 /// Those that switch nothing off: they take something away from the node, ask a person, or only say that they did.
