@@ -210,5 +210,8 @@ await 60 "every node has the volume" has_everywhere
 types "quorate volume remove"
 [ -e $VOLUME ] && fail "the folder is still there"
 must resource show "$disk"
+
+begin "a program in C makes it a shared volume, prepares a backup, and makes it a disk again"
+on 2 env LD_LIBRARY_PATH=/ QUORATE_CLUSTER=/q/n2/quorate.sock /shared_volume "$disk" $VOLUME || fail "the C interface"
 [ -s /q/page ] && fail "these commands of docs/volumes.md were not typed: $(cat /q/page)"
 say "ALL PASSED"

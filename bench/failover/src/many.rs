@@ -62,8 +62,8 @@ pub fn run(mut subject: Box<dyn Many>, title: &str, count: usize) -> Result<Json
 fn until_all_run(lab: &Lab, subject: &dyn Many, count: usize, begun_ns: u64) -> Option<(u64, u64)> {
     let passed_ms = || (monotonic_ns() - begun_ns) / 1_000_000;
     let running = || lab.nodes().iter().filter(|node| node.is_on()).map(|node| subject.running(node)).sum::<usize>();
-    let seen_ms = wait::within(ONLINE_DEADLINE, || (running() >= count).then(passed_ms))?;
-    let said_ms = wait::within(ONLINE_DEADLINE, || subject.says_all_online(lab).then(passed_ms))?;
+    let seen_ms = wait::promptly(ONLINE_DEADLINE, || (running() >= count).then(passed_ms))?;
+    let said_ms = wait::promptly(ONLINE_DEADLINE, || subject.says_all_online(lab).then(passed_ms))?;
     Some((seen_ms, said_ms))
 }
 

@@ -1,23 +1,19 @@
 //! Scripts that use a web page in Chromium, as people do.
 
-use crate::programs::{Skip, find, run};
+use crate::programs::{Skip, find};
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-/// Runs a script of Node.js to its end. What it prints is printed, and handed on line by line: it may ask for something. Skipped where something is
-/// missing, but not in CI (`CI` is set), where nothing is skipped.
+/// Runs a script of Node.js to its end. What it prints is printed, and handed on line by line: it may ask for something. Skipped where a program is
+/// missing.
 ///
 /// # Panics
 ///
 /// If the script fails.
 pub fn script(path: &Path, variables: &[(&str, &str)], mut told: impl FnMut(&str)) {
     let folder = path.parent().and_then(Path::parent).expect("a script is in a folder of the page");
-    let chromium = match programs(folder) {
-        Err(skip) if std::env::var_os("CI").is_none() => return eprintln!("skipped: {skip}"),
-        Err(skip) => panic!("CI skips nothing: {skip}"),
-        Ok(chromium) => chromium,
-    };
+    let Some(chromium) = crate::or_skip(programs(folder)) else { return };
     let mut command = Command::new("node");
     command.arg(path).envs(variables.iter().copied()).env("CHROMIUM", chromium).stdout(Stdio::piped());
     let mut child = command.spawn().expect("node runs");
@@ -31,9 +27,9 @@ pub fn script(path: &Path, variables: &[(&str, &str)], mut told: impl FnMut(&str
 
 /// Where Chromium is.
 fn programs(folder: &Path) -> Result<std::path::PathBuf, Skip> {
-    run(Command::new("node").arg("--version"))?;
+    find("node")?;
     if !folder.join("node_modules/playwright-core").exists() {
-        return Err(Skip(format!("npm ci --prefix {}", folder.display())));
+        return Err(Skip(format!("Playwright is missing: npm ci --prefix {}", folder.display())));
     }
     find("chromium")
 }

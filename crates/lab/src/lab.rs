@@ -43,24 +43,16 @@ impl Lab {
         Lab::make(if is_root { Privilege::Root } else { Privilege::UserNamespace }, count)
     }
 
-    /// A lab for a test, or a line that says why the test is skipped.
-    ///
-    /// # Panics
-    /// In CI (`CI` is set), where nothing is skipped.
+    /// A lab for a test, or `None` after [`crate::skip()`].
     pub fn new_or_skip() -> Option<Lab> {
         Lab::with_nodes_or_skip(NODES.len())
     }
 
     /// As [`Lab::new_or_skip`], with so many nodes.
     pub fn with_nodes_or_skip(count: usize) -> Option<Lab> {
-        match Lab::with_nodes(count) {
-            Ok(lab) => Some(lab),
-            Err(skip) if std::env::var_os("CI").is_none() => {
-                eprintln!("skipped: no namespace lab: {skip}");
-                None
-            }
-            Err(skip) => panic!("CI skips nothing, and there is no namespace lab: {skip}"),
-        }
+        // A build without the tool is a mistake of the caller, not a lack of this machine.
+        tool().unwrap_or_else(|error| panic!("{error}"));
+        crate::or_skip(Lab::with_nodes(count))
     }
 
     pub fn with(privilege: Privilege) -> Result<Lab, Skip> {

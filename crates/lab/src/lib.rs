@@ -7,7 +7,7 @@
 //! brought up by its binary like any other daemon.
 //!
 //! Start reading at [`Lab`] (the machines and their faults), then [`Probe`] (what the client sees) and [`outage`] (what that means). Tests that need no
-//! namespaces have [`Services`].
+//! namespaces have [`Services`]. A test that lacks something on this machine calls [`skip()`].
 //!
 //! Needs the programs `unshare`, `nsenter` (util-linux) and `ip` (iproute2), for loss and cuts `nft` (nftables),
 //! for disks `mkfs.ext4` (e2fsprogs) and a loop device.
@@ -21,6 +21,8 @@ mod fault;
 mod holder;
 mod kernel_addresses;
 mod lab;
+mod lease;
+mod namespace;
 mod node;
 pub mod outage;
 mod probe;
@@ -29,6 +31,7 @@ mod programs;
 pub mod quorate;
 pub mod services;
 mod settings;
+mod skip;
 pub mod wait;
 mod wiring;
 
@@ -38,10 +41,13 @@ pub use disk::Health;
 pub use executable::{copy_program, write_script};
 pub use fault::{CLIENT, Which};
 pub use kernel_addresses::{Holders, KernelAddresses};
+pub use lease::Lease;
+pub use namespace::in_network_namespace;
 pub use node::Node;
-pub use outage::{Answer, Outage, Stream, first_answer, last_request_answered, outage};
+pub use outage::{Answer, Outage, Stream, first_answer, last_request_answered, outage, unanswered};
 pub use probe::{Probe, monotonic_ns};
 pub use process::{Process, kill, processes_naming};
-pub use programs::{Skip, tool};
+pub use programs::{Skip, built, tool};
 pub use services::{Service, Services};
+pub use skip::{or_skip, program_or_skip, root_or_skip, skip, skipped};
 pub use wiring::{NODES, client_address, heartbeat_address};

@@ -208,6 +208,14 @@ fn replaces_until(owner: &Ownership) -> u64 {
     if owner.epoch > 0 { u64::MAX } else { owner.to_ns }
 }
 
+/// How many of the ordinary client's requests since `from_ns` were never answered, although later ones were. Unlike a gap, it does not grow when the
+/// machine is slow.
+pub fn unanswered(answers: &[Answer], from_ns: u64) -> u64 {
+    let of_client = answers.iter().filter(|answer| answer.stream == Stream::Client && answer.sent_ns >= from_ns);
+    let answered: std::collections::BTreeSet<u64> = of_client.map(|answer| answer.sequence).collect();
+    answered.first().zip(answered.last()).map_or(0, |(first, last)| last - first + 1 - answered.len() as u64)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -20,14 +20,37 @@ impl std::error::Error for Skip {}
 /// Folders that are on no ordinary user's `PATH`, and hold `ip` and `nft` on Debian.
 const SYSTEM_FOLDERS: &[&str] = &["/usr/sbin", "/sbin", "/usr/local/sbin"];
 
-/// Where a program is.
+/// How to get the programs that a bare Debian lacks.
+const INSTALL: &[(&str, &str)] = &[
+    ("aiosmtpd", "pip install aiosmtpd"),
+    ("azurite-blob", "npm install --global azurite"),
+    ("chromium", "apt-get install chromium"),
+    ("dbus-daemon", "apt-get install dbus"),
+    ("ip", "apt-get install iproute2"),
+    ("mkfs.ext4", "apt-get install e2fsprogs"),
+    ("moto_server", "pip install 'moto[server,s3]'"),
+    ("nft", "apt-get install nftables"),
+    ("node", "apt-get install nodejs npm"),
+    ("nsenter", "apt-get install util-linux"),
+    ("openssl", "apt-get install openssl"),
+    ("python3", "apt-get install python3"),
+    ("tc", "apt-get install iproute2"),
+    ("unshare", "apt-get install util-linux"),
+];
+
+/// `PATH`, and the system folders after it.
+pub(crate) fn search_path() -> String {
+    format!("{}:{}", std::env::var("PATH").unwrap_or_default(), SYSTEM_FOLDERS.join(":"))
+}
+
+/// Where a program is, or how to install it.
 pub(crate) fn find(name: &str) -> Result<PathBuf, Skip> {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    std::env::split_paths(&path)
-        .chain(SYSTEM_FOLDERS.iter().map(PathBuf::from))
-        .map(|folder| folder.join(name))
-        .find(|file| file.is_file())
-        .ok_or_else(|| Skip(format!("the program {name} is missing")))
+    std::env::split_paths(&search_path()).map(|folder| folder.join(name)).find(|file| file.is_file()).ok_or_else(|| {
+        match INSTALL.iter().find(|(program, _)| *program == name) {
+            Some((_, command)) => Skip(format!("the program {name} is missing: {command}")),
+            None => Skip(format!("the program {name} is missing")),
+        }
+    })
 }
 
 /// Runs a command to its end; what it printed, or what it complained of.
@@ -39,40 +62,23 @@ pub(crate) fn run(command: &mut Command) -> Result<String, Skip> {
     Err(Skip(format!("{command:?}: {}: {}", output.status, String::from_utf8_lossy(&output.stderr).trim())))
 }
 
-/// The lab's own program (`lab hold`, `probe`, `echo`, `spawn`, `keep`).
-///
-/// Cargo gives the path of a binary only to the tests of its own package, so cargo is asked: it builds the program if it is
-/// not built, which the tests of the whole workspace have done already. `QUORATE_LAB_TOOL` names another one, for a user who
-/// may not write the target folder.
+/// The lab's own program (`lab hold`, `probe`, `echo`, `spawn`, `keep`), of the same build as the caller. `QUORATE_LAB_TOOL` names another one.
 pub fn tool() -> Result<&'static Path, Skip> {
     static TOOL: OnceLock<Result<PathBuf, Skip>> = OnceLock::new();
-    TOOL.get_or_init(|| match std::env::var_os("QUORATE_LAB_TOOL") {
-        Some(path) => Ok(PathBuf::from(path)),
-        None => build(),
-    })
-    .as_deref()
-    .map_err(Clone::clone)
+    let named = || std::env::var_os("QUORATE_LAB_TOOL").map(PathBuf::from);
+    TOOL.get_or_init(|| named().map_or_else(|| built("lab"), Ok)).as_deref().map_err(Clone::clone)
 }
 
-fn build() -> Result<PathBuf, Skip> {
-    let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-    let manifest = concat!(env!("CARGO_MANIFEST_DIR"), "/Cargo.toml");
-    let messages = run(Command::new(cargo).args([
-        "build",
-        "--quiet",
-        "--bin",
-        "lab",
-        "--message-format",
-        "json",
-        "--manifest-path",
-        manifest,
-    ]))?;
-    messages
-        .lines()
-        .filter_map(|line| serde_json::from_str::<serde_json::Value>(line).ok())
-        .filter(|message| message["target"]["name"] == "lab")
-        .find_map(|message| message["executable"].as_str().map(PathBuf::from))
-        .ok_or_else(|| Skip("cargo has not said where the program `lab` is".to_owned()))
+/// A program of this workspace, of the same build as the running test or benchmark.
+///
+/// Cargo gives the path of a binary only to the tests of its own package, but `cargo test --workspace` builds them all before it runs any test.
+pub fn built(program: &str) -> Result<PathBuf, Skip> {
+    let caller = std::env::current_exe().map_err(|error| Skip(error.to_string()))?;
+    // Tests are one folder deeper than programs.
+    let mut candidates = caller.ancestors().skip(1).take(2).map(|folder| folder.join(program));
+    candidates
+        .find(|file| file.is_file())
+        .ok_or_else(|| Skip(format!("the program {program} is not built: cargo test --workspace --no-run")))
 }
 
 /// `chrt` and its arguments, if this user may run something at a real-time priority.

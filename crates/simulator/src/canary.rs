@@ -52,7 +52,7 @@ pub enum Canary {
     AnybodyHasSecondVotes,
 }
 
-/// Every canary, with the rule that it breaks. `tests/rules.rs` has what breaks the others.
+/// Every canary, with the rule that it breaks. `tests/simulation/rules.rs` has what breaks the others.
 pub const CANARIES: &[(Canary, &str)] = &[
     (Canary::RemoveBeforeLeaseEnd, "a group moves before the lease has ended (leases 6)"),
     (Canary::GrantWhileRemoving, "a grant after NodeDown was proposed (leases 3, 6)"),

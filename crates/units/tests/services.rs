@@ -9,13 +9,14 @@ use units::{Activity, DropIn, Lifetime, Systemd, UnitError, environment};
 const DEADLINE: Duration = Duration::from_secs(30);
 
 /// A test has a systemd of its own.
-fn with_systemd<T>(test: impl AsyncFnOnce(&StandIn, Systemd) -> T) -> T {
+fn with_systemd(test: impl AsyncFnOnce(&StandIn, Systemd)) {
+    let Some(_) = lab::program_or_skip("dbus-daemon") else { return };
     let stand_in = StandIn::start();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     runtime.block_on(async {
         let systemd = Systemd::connect_to(&stand_in.address).await.unwrap();
-        tokio::time::timeout(DEADLINE, test(&stand_in, systemd)).await.expect("it takes too long")
-    })
+        tokio::time::timeout(DEADLINE, test(&stand_in, systemd)).await.expect("it takes too long");
+    });
 }
 
 #[test]

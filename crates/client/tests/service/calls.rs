@@ -109,9 +109,8 @@ async fn a_service_that_restarts_is_found_again() {
 async fn where_nobody_listens_is_said_at_once() {
     let directory = tempfile::tempdir().expect("a directory");
     let endpoint = Endpoint::unix(directory.path().join("nothing")).or(Endpoint::tcp("127.0.0.1:1"));
-    let begin = Instant::now();
     let refusal = Client::connect(&endpoint).await.expect_err("refused");
-    assert!(begin.elapsed() < Duration::from_secs(2));
+    assert!(refusal.message.contains("Connection refused"), "the kernel's answer, not a time-out: {refusal}");
     assert_eq!(refusal.code, Win32Code::RPC_S_SERVER_UNAVAILABLE);
     assert!(refusal.message.contains("127.0.0.1:1"), "{refusal}");
     assert!(!refusal.next.is_empty());
@@ -144,7 +143,7 @@ async fn a_change_is_refused_only_when_it_was_certainly_not_done() {
     ] {
         let facts = Arc::new(Facts::default());
         let service = Service::start(&directory.path().join("socket"), &facts);
-        let client = service.client().await.with_request_timeout(Duration::from_millis(300));
+        let client = service.client().await.with_request_timeout(Duration::from_secs(2));
         *facts.failures.lock().expect("unharmed") = breaks;
         *facts.answer.lock().expect("unharmed") = Err(Refusal::new(answer, "no"));
         let refusal = client.offline_group("Web").await.expect_err("refused");
@@ -162,7 +161,7 @@ async fn a_change_is_refused_only_when_it_was_certainly_not_done() {
 async fn what_no_service_has_taken_was_certainly_not_done() {
     let directory = tempfile::tempdir().expect("a directory");
     let service = Service::start(&directory.path().join("socket"), &Arc::default());
-    let client = service.client().await.with_request_timeout(Duration::from_millis(300));
+    let client = service.client().await.with_request_timeout(Duration::from_secs(2));
     let unreachable = Refusal::new(Win32Code::RPC_S_SERVER_UNAVAILABLE, "gone");
     assert_eq!(client.in_view_of_changes(unreachable.clone()), unreachable);
     client.offline_group("Web").await.expect("done");

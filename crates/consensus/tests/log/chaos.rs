@@ -128,7 +128,7 @@ fn nothing_acknowledged_is_lost_and_nobody_disagrees() {
 
 /// `CHAOS_SEEDS=10000 cargo test -p consensus --test log -- --ignored long_chaos`
 #[test]
-#[ignore = "for a long run by hand"]
+#[ignore = "slow: ./check full ignored"]
 fn long_chaos() {
     let seeds: u64 = std::env::var("CHAOS_SEEDS").ok().and_then(|text| text.parse().ok()).unwrap_or(1000);
     for seed in 1000..1000 + seeds {

@@ -122,20 +122,13 @@ fn run(ebpf: &mut Ebpf, direction: Direction, frame: &[u8]) -> Option<i32> {
     program.test_run(options).ok().map(|result| result.return_value.cast_signed())
 }
 
-fn loaded_or_skipped(test: &str) -> Option<Ebpf> {
-    match loaded() {
-        Ok(ebpf) => Some(ebpf),
-        Err(error) => {
-            assert!(std::env::var_os("CI").is_none(), "{test} cannot be skipped in CI: {error}");
-            eprintln!("skipped: {test}: no program can be loaded: {error}");
-            None
-        }
-    }
+fn loaded_or_skipped() -> Option<Ebpf> {
+    loaded().map_err(|error| lab::skip(format!("run it as root to load programs into the kernel ({error})"))).ok()
 }
 
 #[test]
 fn the_filter_does_what_the_model_says() {
-    let Some(mut ebpf) = loaded_or_skipped("the_filter_does_what_the_model_says") else { return };
+    let Some(mut ebpf) = loaded_or_skipped() else { return };
     let mut rng = fastrand::Rng::with_seed(20_261_123);
     let (mut dropped, mut refused) = (0, 0);
     for _ in 0..FRAMES {
@@ -157,7 +150,7 @@ fn the_filter_does_what_the_model_says() {
 
 #[test]
 fn the_deadline_is_the_first_instant_that_is_shut() {
-    let Some(mut ebpf) = loaded_or_skipped("the_deadline_is_the_first_instant_that_is_shut") else { return };
+    let Some(mut ebpf) = loaded_or_skipped() else { return };
     let mut frame = vec![0; 34];
     frame[12..15].copy_from_slice(&[0x08, 0x00, 0x45]);
     frame[30..34].copy_from_slice(&[10, 9, 0, 101]);

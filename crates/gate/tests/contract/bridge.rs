@@ -1,7 +1,7 @@
 //! A node whose addresses are on a bridge: what is for the node is gated, what the bridge passes on to other machines is not.
 
 use crate::actor::{Actor, wait_until};
-use crate::lab::{Lab, V4, wait_until_boot};
+use crate::lab::{LEASE_MS, Lab, V4, wait_until_boot};
 use crate::namespace::{CLIENT_LINK, CLIENT_MAC, CLIENT_V4, NODE_LINK, NODE_MAC, NODE_V4, ip, text};
 use gate::Form;
 use std::net::{TcpListener, TcpStream};
@@ -34,7 +34,7 @@ pub fn a_bridge_is_gated_but_not_what_it_passes_on(form: Form) {
     wait_until("the other machine is found", || lab.heard(V4).claims > 0);
     let answer = lab.client.ask(&format!("tcp {V4}:22"));
     assert!(answer.contains("ConnectionRefused"), "{answer}");
-    let deadline = lab.open_ms(300);
+    let deadline = lab.open_ms(LEASE_MS);
     lab.wait_until_served(&[HERE]);
     wait_until_boot(deadline + 30_000_000);
     lab.assert_silent(&[HERE]);

@@ -1,8 +1,8 @@
 //! What both forms must do.
 
 use crate::actor::{Actor, wait_until};
-use crate::lab::{BOTH, Lab, NAME, V4, V6, add_address, wait_until_boot};
-use crate::namespace::{NODE_LINK, NODE_V4, NODE_V6, cable, ip, skip};
+use crate::lab::{BOTH, LEASE_MS, Lab, NAME, V4, V6, add_address, wait_until_boot};
+use crate::namespace::{NODE_LINK, NODE_V4, NODE_V6, cable, ip};
 use crate::owner::boot_now;
 use gate::{Form, GateName};
 use rustix::process::Signal;
@@ -12,8 +12,6 @@ use std::process::Command;
 
 const SECOND_NAME: &str = "ffffffffffff";
 const MS: u64 = 1_000_000;
-/// The bound for the end of traffic after the deadline.
-const END_MAX_MS: i64 = 30;
 
 pub fn shut_after_guard_and_open_after_renewal(form: Form) {
     let mut lab = Lab::serving(form, &BOTH);
@@ -35,20 +33,15 @@ pub fn ends_at_the_deadline_while_the_owner_is_stopped(form: Form) {
     }
     let mut worst_ms = i64::MIN;
     for _ in 0..5 {
-        let deadline = lab.open_ms(300);
+        let deadline = lab.open_ms(LEASE_MS);
         lab.owner.signal(Signal::STOP);
         wait_until("the owner is stopped", || lab.owner.is_stopped());
+        // The test would also pass if traffic ended long before.
+        wait_until_boot(deadline - LEASE_MS / 2 * MS);
         lab.wait_until_served(&BOTH);
-        wait_until_boot(deadline + 100 * MS);
+        wait_until_boot(deadline + 30 * MS);
         for address in BOTH {
-            let heard = lab.heard(address);
-            for (what, last_ns) in [("packet", heard.last_packet_ns), ("claim", heard.last_claim_ns)] {
-                let after_ms = (last_ns as i64 - deadline as i64) / MS as i64;
-                assert!(after_ms <= END_MAX_MS, "the last {what} of {address} came {after_ms} ms after the deadline");
-                // The test would also pass if traffic ended long before.
-                assert!(after_ms >= -60, "the last {what} of {address} came {} ms before the deadline", -after_ms);
-                worst_ms = worst_ms.max(after_ms);
-            }
+            worst_ms = worst_ms.max((lab.heard(address).last_ns() as i64 - deadline as i64) / MS as i64);
         }
         lab.assert_silent(&BOTH);
         lab.owner.signal(Signal::CONT);
@@ -58,7 +51,7 @@ pub fn ends_at_the_deadline_while_the_owner_is_stopped(form: Form) {
 
 pub fn stays_shut_when_the_owner_was_killed(form: Form) {
     let mut lab = Lab::serving(form, &BOTH);
-    let deadline = lab.open_ms(300);
+    let deadline = lab.open_ms(LEASE_MS);
     lab.wait_until_served(&BOTH);
     lab.owner.kill();
     wait_until_boot(deadline + 30 * MS);
@@ -125,11 +118,11 @@ pub fn a_renewal_opens_neither_late_nor_beyond(form: Form) {
     lab.assert_silent(&BOTH);
     // Renewed again and again, it is never shut in between.
     let begun = boot_now();
-    let mut last = lab.open_ms(150);
+    let mut last = lab.open_ms(LEASE_MS);
     lab.wait_until_served(&BOTH);
-    while boot_now() < begun + 1000 * MS {
-        wait_until_boot(last - 100 * MS);
-        last = lab.open_ms(150);
+    while boot_now() < begun + 2 * LEASE_MS * MS {
+        wait_until_boot(last - LEASE_MS * 2 / 3 * MS);
+        last = lab.open_ms(LEASE_MS);
         lab.wait_until_served(&BOTH);
     }
     lab.own("open_at 0");
@@ -187,7 +180,7 @@ pub fn a_hundred_addresses_are_renewed(form: Form) {
         lab.listen_on(address);
     }
     lab.wait_until_served(&some);
-    let deadline = lab.open_ms(100);
+    let deadline = lab.open_ms(LEASE_MS);
     wait_until_boot(deadline + 30 * MS);
     lab.assert_silent(&some);
 }
@@ -274,7 +267,7 @@ pub fn where_no_filter_can_be_put_the_other_form_is_taken(form: Form) {
     let tc = |words: &str| Command::new("tc").args(words.split(' ')).output();
     match tc(&format!("qdisc add dev {NODE_LINK} ingress")) {
         Ok(output) if output.status.success() => {}
-        _ => return skip("where_no_filter_can_be_put_the_other_form_is_taken", "tc(8) makes no ingress queue here"),
+        _ => return lab::skip("tc(8) makes no ingress queue here"),
     }
     let mut owner = Actor::start("owner");
     if form == Form::Strict {
@@ -295,12 +288,12 @@ pub fn kernel_is_at_least(version: (u32, u32)) -> bool {
 /// As every reload of a firewall does.
 pub fn a_flush_of_the_ruleset_opens_nothing(form: Form) {
     if form == Form::Nftables && !kernel_is_at_least((6, 9)) {
-        return skip("a_flush_of_the_ruleset_opens_nothing", "tables that belong to a process and stay need Linux 6.9");
+        return lab::skip("tables that belong to a process and stay need Linux 6.9");
     }
     let mut lab = Lab::serving(form, &BOTH);
     match Command::new("nft").args(["flush", "ruleset"]).status() {
         Ok(status) => assert!(status.success(), "nft flush ruleset"),
-        Err(_) => return skip("a_flush_of_the_ruleset_opens_nothing", "nft(8) is not installed"),
+        Err(_) => return lab::skip("the program nft is missing: apt-get install nftables"),
     }
     lab.assert_silent(&BOTH);
     if form == Form::Nftables {

@@ -11,6 +11,9 @@ pub const V6: &str = "fd09::100";
 pub const BOTH: [&str; 2] = [V4, V6];
 pub const NAME: &str = "0a1b2c3d4e5f";
 
+/// How long a gate is opened that a test has to see open and then shut. Long enough for a busy machine to look in between.
+pub const LEASE_MS: u64 = 1_500;
+
 /// Rounds of probes without an answer that count as silence.
 const SILENCE_PROBES: u64 = 60;
 

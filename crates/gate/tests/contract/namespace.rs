@@ -2,10 +2,7 @@
 
 use crate::actor::Actor;
 use gate::Form;
-use std::process::{Command, Stdio};
-
-/// Set in the process that runs a test's body inside its namespace.
-const INSIDE: &str = "GATE_TEST_INSIDE";
+use std::process::Command;
 
 pub const NODE_V4: &str = "10.9.0.1";
 pub const NODE_V6: &str = "fd09::1";
@@ -16,43 +13,13 @@ pub const CLIENT_MAC: [u8; 6] = [2, 0, 0, 0, 0, 9];
 pub const NODE_LINK: &str = "n0";
 pub const CLIENT_LINK: &str = "c0";
 
-/// Runs `body` in a network namespace of its own: the test binary starts itself there again with this one test.
+/// Runs `body` in a network namespace of its own.
 pub fn inside(test: &str, form: Form, body: fn(Form)) {
-    if std::env::var_os(INSIDE).is_some() {
-        return body(form);
+    // A user namespace gives the right to tables, not to programs.
+    if form == Form::Strict && lab::root_or_skip("load programs into the kernel").is_none() {
+        return;
     }
-    let root = rustix::process::geteuid().is_root();
-    if !root && form == Form::Strict {
-        return skip(test, "programs in the kernel need root");
-    }
-    // Without root the namespace's own user namespace gives the right to tables, not to programs.
-    let flags: &[&str] = if root { &["-n"] } else { &["-Urn"] };
-    if !Command::new("unshare").args(flags).arg("true").status().is_ok_and(|status| status.success()) {
-        return skip(test, "no network namespace can be made with unshare(1)");
-    }
-    if !Command::new("ip").arg("-V").stdout(Stdio::null()).status().is_ok_and(|status| status.success()) {
-        return skip(test, "ip(8) is not installed");
-    }
-    let output = Command::new("unshare")
-        .args(flags)
-        .arg(std::env::current_exe().expect("this program has a path"))
-        .args([test, "--exact", "--nocapture", "--test-threads=1"])
-        .env(INSIDE, "1")
-        .output()
-        .expect("unshare starts");
-    let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    assert!(stdout.contains("1 passed") && output.status.success(), "{test}:\n{stdout}\n{stderr}");
-    for line in stdout.lines().filter(|line| line.starts_with("measured: ")) {
-        println!("{line}");
-    }
-    for line in stderr.lines().filter(|line| line.starts_with("skipped: ")) {
-        eprintln!("{line}");
-    }
-}
-
-pub fn skip(test: &str, why: &str) {
-    assert!(std::env::var_os("CI").is_none(), "{test} cannot be skipped in CI: {why}");
-    eprintln!("skipped: {test}: {why}");
+    lab::in_network_namespace(test, || body(form));
 }
 
 /// `ip(8)` with these words; must succeed.

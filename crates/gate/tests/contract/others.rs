@@ -2,8 +2,8 @@
 
 use crate::actor::Actor;
 use crate::cases::kernel_is_at_least;
-use crate::lab::{BOTH, Lab, NAME, wait_until_boot};
-use crate::namespace::{CLIENT_LINK, NODE_LINK, cable, ip, skip};
+use crate::lab::{BOTH, LEASE_MS, Lab, NAME, wait_until_boot};
+use crate::namespace::{CLIENT_LINK, NODE_LINK, cable, ip};
 use gate::Form;
 use rustix::process::Signal;
 use std::process::{Command, Output};
@@ -39,7 +39,7 @@ pub fn later_filters_open_nothing(form: Form) {
     let renewals: Vec<u64> = (0..RENEWALS).map(|_| lab.open_ms(1000)).collect();
     lab.wait_until_served(&BOTH);
     if !let_everything_pass() {
-        return skip("later_filters_open_nothing", "tc(8) puts no filters here");
+        return lab::skip("tc(8) puts no filters here");
     }
     if form == Form::Nftables || kernel_is_at_least((6, 6)) {
         lab.owner.signal(Signal::STOP);
@@ -51,7 +51,7 @@ pub fn later_filters_open_nothing(form: Form) {
     for disturb in disturbances {
         assert!(disturb());
         // From the next renewal on it is as before, whatever becomes of the owner.
-        let deadline = lab.open_ms(300);
+        let deadline = lab.open_ms(LEASE_MS);
         lab.wait_until_served(&BOTH);
         lab.owner.kill();
         wait_until_boot(deadline + 30 * MS);
@@ -82,7 +82,7 @@ pub fn an_interface_that_appears_is_gated(form: Form) {
 pub fn in_a_time_namespace_the_other_form_is_taken(form: Form) {
     let client = cable();
     let Some(mut owner) = Actor::start_with_another_clock() else {
-        return skip("in_a_time_namespace_the_other_form_is_taken", "unshare(1) makes no time namespace");
+        return lab::skip("unshare(1) makes no time namespace");
     };
     if form == Form::Strict {
         let refusal = owner.ask(&format!("create Strict {NAME}"));
@@ -94,9 +94,10 @@ pub fn in_a_time_namespace_the_other_form_is_taken(form: Form) {
         lab.own(&format!("guard {address}"));
         lab.serve(address);
     }
-    let begun = crate::owner::boot_now();
-    lab.open_ms(500);
+    lab.open_ms(LEASE_MS);
+    // The owner's clock is ahead, so its deadline means nothing here.
+    let opened = crate::owner::boot_now();
     lab.wait_until_served(&BOTH);
-    wait_until_boot(begun + 600 * MS);
+    wait_until_boot(opened + (LEASE_MS + 100) * MS);
     lab.assert_silent(&BOTH);
 }

@@ -5,7 +5,7 @@ mod service;
 pub use service::Service;
 
 use crate::process::{kill, processes_naming};
-use crate::{settings, wait};
+use crate::{Lease, settings, wait};
 use rustix::process::Signal;
 use serde_json::Value as Json;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
@@ -52,6 +52,13 @@ impl Services {
         }
         services.wait_all_up();
         services
+    }
+
+    /// Gives a new cluster leases of this length.
+    #[must_use]
+    pub fn with_lease(self, lease: Lease) -> Services {
+        self.text(1, &["cluster", "set", &lease.property()]);
+        self
     }
 
     /// Services of so many machines that are no nodes yet, without a cluster.

@@ -1,6 +1,6 @@
 //! Each fault does what it says, and heals.
 
-use crate::{DEADLINE, echo, on_client_network, on_heartbeat_network, reaches};
+use crate::{DEADLINE, echo, is_unanswered, on_client_network, on_heartbeat_network, reaches};
 use lab::{Lab, Node, Which, wait};
 
 fn has_carrier(node: &Node, device: &str) -> bool {
@@ -22,7 +22,7 @@ fn start_echo(lab: &Lab, number: u8) {
 }
 
 fn becomes(lab: &Lab, from: &str, to: std::net::SocketAddr, reachable: bool) {
-    wait::until("the network follows", DEADLINE, || (reaches(lab, from, to) == reachable).then_some(()));
+    wait::until("the network follows", DEADLINE, || (is_unanswered(lab, from, to) != reachable).then_some(()));
 }
 
 #[test]
@@ -52,7 +52,7 @@ fn isolation_keeps_the_carrier() {
     assert!(has_carrier(node, "eth0") && has_carrier(node, "eth1"));
     lab.heal("n1", Which::Heartbeat);
     becomes(&lab, "n2", on_heartbeat_network(1), true);
-    assert!(!reaches(&lab, lab::CLIENT, on_client_network(1)));
+    assert!(is_unanswered(&lab, lab::CLIENT, on_client_network(1)));
     lab.heal("n1", Which::Both);
     becomes(&lab, lab::CLIENT, on_client_network(1), true);
 }
@@ -118,10 +118,7 @@ fn lost_packets_are_lost_at_the_rate_that_was_asked() {
     let probe = lab::Probe::start(&lab, &[on_client_network(1)]).unwrap();
     // All machines know each other before the loss begins: a lost ARP packet would cost a second.
     probe.wait_for_owner(DEADLINE, |_| true).expect("n1 answers");
-    if let Err(skip) = lab.loss(30) {
-        assert!(std::env::var_os("CI").is_none(), "CI skips nothing: {skip}");
-        return eprintln!("skipped: no loss: {skip}");
-    }
+    let Some(()) = lab::or_skip(lab.loss(30)) else { return };
     let lossy = lab::monotonic_ns();
     let answered = wait::until("400 requests are sent", DEADLINE, || {
         let answers = probe.answers().into_iter();

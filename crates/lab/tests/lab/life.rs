@@ -1,6 +1,6 @@
 //! Beginning and end.
 
-use crate::{DEADLINE, echo, on_client_network, on_heartbeat_network, reaches};
+use crate::{DEADLINE, echo, is_unanswered, on_client_network, on_heartbeat_network, reaches};
 use lab::{Lab, Privilege, wait};
 use std::io::{BufRead, BufReader};
 use std::os::unix::process::CommandExt;
@@ -16,7 +16,10 @@ fn check_networks(lab: &Lab) {
             reaches(lab, lab::CLIENT, on_client_network(number)).then_some(())
         });
         assert!(reaches(lab, lab::CLIENT, six));
-        assert!(!reaches(lab, lab::CLIENT, on_heartbeat_network(number)), "the client is not on the heartbeat network");
+        assert!(
+            is_unanswered(lab, lab::CLIENT, on_heartbeat_network(number)),
+            "the client is not on the heartbeat network"
+        );
     }
     for (from, to) in [("n1", 2), ("n2", 3), ("n3", 1)] {
         assert!(reaches(lab, from, on_client_network(to)));
@@ -67,9 +70,7 @@ fn what_a_node_makes_in_its_control_group_goes_with_the_lab() {
     let folder = lab.folder().to_owned();
     let groups = control_groups(&folder);
     if groups.is_empty() {
-        let must = lab.privilege() == Privilege::Root && std::env::var_os("CI").is_some();
-        assert!(!must, "CI skips nothing, and there are no control groups of version 2");
-        return eprintln!("skipped: no right to make control groups");
+        return lab::skip("run it as root, on a machine with control groups of version 2");
     }
     let node = lab.node("n1");
     let process = node.spawn("sleep", &["sleep", "1000"]);
@@ -88,18 +89,13 @@ fn what_a_node_makes_in_its_control_group_goes_with_the_lab() {
 
 #[test]
 fn a_lab_needs_no_root() {
-    match Lab::with(Privilege::UserNamespace) {
-        Ok(lab) => {
-            check_networks(&lab);
-            let identity = lab.node("n1").run("sh", &["-c", "touch /etc/mine && hostname"]).unwrap();
-            assert_eq!(identity.trim(), "n1");
-            lab.power_off("n1");
-            lab.power_on("n1");
-            lab.node("n1").run("test", &["-e", "/etc/mine"]).unwrap();
-        }
-        Err(skip) if std::env::var_os("CI").is_none() => eprintln!("skipped: no user namespaces here: {skip}"),
-        Err(skip) => panic!("CI skips nothing: {skip}"),
-    }
+    let Some(lab) = lab::or_skip(Lab::with(Privilege::UserNamespace)) else { return };
+    check_networks(&lab);
+    let identity = lab.node("n1").run("sh", &["-c", "touch /etc/mine && hostname"]).unwrap();
+    assert_eq!(identity.trim(), "n1");
+    lab.power_off("n1");
+    lab.power_on("n1");
+    lab.node("n1").run("test", &["-e", "/etc/mine"]).unwrap();
 }
 
 #[test]

@@ -1,25 +1,11 @@
 //! Networks cut in one kind of traffic, disks that are full or hang, and clocks.
 
-use crate::{DEADLINE, PORT, echo, on_client_network, on_heartbeat_network, reaches};
-use lab::{Cut, Health, Lab, Privilege, Skip, Traffic, wait};
+use crate::{DEADLINE, PORT, echo, is_unanswered, on_client_network, on_heartbeat_network, reaches};
+use lab::{Cut, Health, Lab, Traffic, or_skip, wait};
 
-/// Without it the test is skipped, but for CI.
-fn have<T>(made: Result<T, Skip>) -> Option<T> {
-    match made {
-        Ok(made) => Some(made),
-        Err(skip) => {
-            assert!(std::env::var_os("CI").is_none(), "CI skips nothing: {skip}");
-            eprintln!("skipped: {skip}");
-            None
-        }
-    }
-}
-
-/// A lab of root's: only root can mount disks and make time namespaces.
 fn lab_of_root() -> Option<Lab> {
-    let lab = Lab::new_or_skip()?;
-    let is_of_root = lab.privilege() == Privilege::Root;
-    have(if is_of_root { Ok(lab) } else { Err(Skip("only root has disks and clocks".to_owned())) })
+    lab::root_or_skip("mount disks and make time namespaces")?;
+    Lab::new_or_skip()
 }
 
 /// Whether n1 gets an answer by TCP from n2, where no program listens: a refusal is one.
@@ -38,12 +24,12 @@ fn a_cut_is_between_two_nodes_and_of_one_kind() {
         wait::until("it answers", DEADLINE, || reaches(&lab, "n1", on_heartbeat_network(number)).then_some(()));
     }
     let cut = |traffic| [Cut { from: "n1", to: "n2", traffic }];
-    if have(lab.cut(&cut(Traffic::Tcp))).is_none() {
+    if or_skip(lab.cut(&cut(Traffic::Tcp))).is_none() {
         return;
     }
     assert!(reaches(&lab, "n1", on_heartbeat_network(2)) && !tcp_passes(&lab));
     lab.cut(&cut(Traffic::All)).unwrap();
-    assert!(!reaches(&lab, "n1", on_heartbeat_network(2)) && !reaches(&lab, "n1", on_client_network(2)));
+    assert!(is_unanswered(&lab, "n1", on_heartbeat_network(2)) && is_unanswered(&lab, "n1", on_client_network(2)));
     assert!(reaches(&lab, "n1", on_heartbeat_network(3)) && reaches(&lab, "n3", on_heartbeat_network(2)));
     lab.cut(&[]).unwrap();
     assert!(reaches(&lab, "n1", on_heartbeat_network(2)) && tcp_passes(&lab));
@@ -53,7 +39,7 @@ fn a_cut_is_between_two_nodes_and_of_one_kind() {
 fn a_disk_can_be_full_and_hang_and_outlives_its_machine() {
     let Some(lab) = lab_of_root() else { return };
     let node = lab.node("n1");
-    if have(node.add_disk("/var/lib/small")).is_none() {
+    if or_skip(node.add_disk("/var/lib/small")).is_none() {
         return;
     }
     let write = |name: &str| node.run("sh", &["-c", &format!("head -c 100000 /dev/zero > /var/lib/small/{name}")]);

@@ -29,8 +29,18 @@ pub fn on_heartbeat_network(number: u8) -> SocketAddr {
     (heartbeat_address(number), PORT).into()
 }
 
-/// Whether something on node `from` is answered by the application at `to`: asks with the lab's own probe.
+/// Whether something on node `from` is answered by the application at `to`, however long that takes.
 pub fn reaches(lab: &Lab, from: &str, to: SocketAddr) -> bool {
+    is_answered(lab, from, to, DEADLINE)
+}
+
+/// Whether it gets no answer for a while.
+pub fn is_unanswered(lab: &Lab, from: &str, to: SocketAddr) -> bool {
+    !is_answered(lab, from, to, Duration::from_millis(400))
+}
+
+/// Asks with the lab's own probe.
+fn is_answered(lab: &Lab, from: &str, to: SocketAddr, deadline: Duration) -> bool {
     let file = lab.folder().join(format!("reach-{from}-{}", to.ip()));
     let _ = std::fs::remove_file(&file);
     let tool = lab::tool().unwrap();
@@ -43,9 +53,8 @@ pub fn reaches(lab: &Lab, from: &str, to: SocketAddr) -> bool {
         .stdin(std::process::Stdio::piped())
         .spawn()
         .unwrap();
-    let answered = lab::wait::within(Duration::from_millis(400), || {
-        std::fs::metadata(&file).is_ok_and(|file| file.len() > 0).then_some(())
-    });
+    let answered =
+        lab::wait::within(deadline, || std::fs::metadata(&file).is_ok_and(|file| file.len() > 0).then_some(()));
     drop(probe.stdin.take());
     probe.wait().unwrap();
     answered.is_some()

@@ -60,7 +60,7 @@ fn a_moved_address_is_a_gap_of_the_time_it_was_nowhere() {
     assert_eq!((seen.dual_answers, seen.late_answers), (0, 0), "{seen:?}");
     let nowhere_ms = (taking - released) as f64 / 1e6;
     assert!(seen.longest_gap_ms >= nowhere_ms - 10.0, "{} < {nowhere_ms}", seen.longest_gap_ms);
-    assert!(seen.longest_gap_ms < nowhere_ms + 2_000.0, "{} > {nowhere_ms}", seen.longest_gap_ms);
+    assert!(seen.longest_gap_ms <= (to - from) as f64 / 1e6, "{seen:?}");
     assert!(!seen.down_at_end);
     let nodes: Vec<Vec<&str>> = kernel.changes().into_iter().map(|change| change.nodes).collect();
     assert_eq!(nodes, [vec!["n1"], vec![], vec!["n2"]]);
@@ -91,7 +91,7 @@ fn two_owners_are_seen_whichever_the_network_believes_in() {
     assert!(seen.dual_answers > 50, "{seen:?}");
     assert!(kernel.double_ms(from, to) as f64 >= at_least_ms - 20.0);
     // A client that did not see them is not disturbed.
-    assert!(seen.longest_gap_ms < 200.0, "{seen:?}");
+    assert_eq!(lab::unanswered(&answers, from), 0, "{seen:?}");
 }
 
 #[test]

@@ -4,6 +4,7 @@ mod bench;
 mod extra_voter;
 mod grants;
 mod hand_over;
+mod hostile;
 mod lease;
 mod many;
 mod removal;

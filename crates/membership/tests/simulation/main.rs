@@ -98,13 +98,22 @@ fn healthy_nodes_keep_their_leases() {
     assert!(elections > seeds(12) * 2, "only {elections} elections");
 }
 
+/// Also the way to replay a seed: see the head of this file.
 #[test]
-fn one_seed() {
-    let Some(seed) = std::env::var("SEED").ok().and_then(|text| text.parse().ok()) else { return };
+fn one_seed_keeps_the_rules_and_gives_the_same_run_again() {
+    let seed = std::env::var("SEED").map_or(17, |text| text.parse().expect("SEED is a number"));
     let options = if std::env::var_os("QUIET").is_some() { QUIET } else { SAFETY };
-    let mut world = World::new(seed, options_of(seed, options));
-    let result = world.run();
-    println!("{:?} {result:?}", world.counts);
+    let run = || {
+        let mut world = World::new(seed, options_of(seed, options));
+        world.run().unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
+        assert!(world.counts.leases > 0, "{:?}", world.counts);
+        format!("{:?}", world.counts)
+    };
+    let counts = run();
+    println!("{counts}");
+    if std::env::var_os("TRACE").is_none() {
+        assert_eq!(run(), counts);
+    }
 }
 
 /// The first seed whose run shows the fault.

@@ -62,6 +62,7 @@ fn large_cluster() -> State {
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn the_page_bears_a_large_cluster() {
     let dir = tempfile::tempdir().unwrap();
     let cluster = StandIn::serve(large_cluster(), dir.path(), super::page()).unwrap();

@@ -68,10 +68,7 @@ fn sid(kind: u32, id: u32) -> String {
 
 #[test]
 fn another_user_may_do_what_the_list_says() {
-    if !rustix::process::geteuid().is_root() {
-        eprintln!("not shown: only root can be other users");
-        return;
-    }
+    let Some(()) = lab::root_or_skip("act as other users") else { return };
     let stage = Stage::new();
     let (ada, staff) = (sid(1, ADA), sid(2, STAFF));
     assert_eq!(stage.dev.json(&["access", "list"]), Json::Array(Vec::new()));

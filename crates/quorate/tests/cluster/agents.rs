@@ -328,7 +328,7 @@ fn a_test_that_nobody_reads_goes_on_to_its_end() {
 
 /// Of Debian's package `resource-agents`, as it is installed. One machine is all the nodes here, so each service is one that moves.
 #[test]
-#[ignore = "needs Debian's packages: packaging/test-agents"]
+#[ignore = "needs Debian's packages: ./check full ignored"]
 fn nginx_and_redis_run_under_their_agents() {
     let dir = tempfile::tempdir().unwrap();
     // The accounts of the services have to get through.

@@ -15,14 +15,10 @@ use std::future::Future;
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream, UdpSocket};
 use std::os::unix::net::UnixStream;
-use std::sync::Mutex;
 use std::time::Duration;
 use tonic::Code;
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::transport::{Channel, Endpoint};
-
-/// Heavy for a small machine side by side.
-static ALONE: Mutex<()> = Mutex::new(());
 
 /// The first byte of a heartbeat datagram.
 const DATAGRAM_MARK: u8 = b'H';
@@ -31,13 +27,11 @@ struct Tested {
     services: Services,
     before: Json,
     _dir: tempfile::TempDir,
-    _alone: std::sync::MutexGuard<'static, ()>,
 }
 
 impl Tested {
     /// Three nodes with a group that is online, and one with a dependency that is not.
     fn start() -> Tested {
-        let alone = ALONE.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
         let dir = tempfile::tempdir().unwrap();
         let services = found(dir.path(), 3);
         services.bring_sleeper_online("Running");
@@ -54,7 +48,7 @@ impl Tested {
             let told = (1..=3).all(|id| text.contains(&format!("n{id} - lo")));
             (told && values_below(&before["database"], "Cryptography", "Nodes") == 3).then_some(before)
         });
-        Tested { services, before, _dir: dir, _alone: alone }
+        Tested { services, before, _dir: dir }
     }
 
     /// Everything is as it was, and every service answers in the same life.
@@ -470,6 +464,7 @@ fn forged_last_word(node: u32, incarnation: u64) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn datagrams_of_strangers_and_with_hostile_numbers_move_nothing() {
     let tested = Tested::start();
     let instance: Guid = tested.settings(1).cluster.instance.parse().unwrap();

@@ -62,8 +62,7 @@ fn without_any_cluster_the_next_command_makes_one() {
     let home = tempfile::tempdir().unwrap();
     let output = quorate().env("XDG_STATE_HOME", home.path()).args(["node", "list"]).output().unwrap();
     if output.status.success() {
-        eprintln!("skipped: a cluster runs on this machine");
-        return;
+        return lab::skip("run it on a machine that has no cluster");
     }
     assert_eq!(output.status.code(), Some(3));
     assert!(stderr(&output).contains("\nnext:  quorate dev"), "{}", stderr(&output));

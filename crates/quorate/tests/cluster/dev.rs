@@ -7,7 +7,7 @@ use std::time::Duration;
 #[test]
 fn ctrl_c_leaves_nothing_running_and_a_second_start_finds_the_same_cluster() {
     let dir = tempfile::tempdir().unwrap();
-    let mut dev = DevRun::start(dir.path(), &[]);
+    let mut dev = DevRun::start_with_short_lease(dir.path(), &[]);
     let file = std::fs::read_to_string(dir.path().join("cluster.json")).unwrap();
     let instance = dev.json(&["cluster", "show"])["instance"].clone();
     dev.json(&["db", "set", r"Test\Keys", "Kept", "7", "--type", "dword"]);
@@ -28,7 +28,7 @@ fn ctrl_c_leaves_nothing_running_and_a_second_start_finds_the_same_cluster() {
 #[test]
 fn killing_everything_at_once_loses_nothing() {
     let dir = tempfile::tempdir().unwrap();
-    let mut dev = DevRun::start(dir.path(), &[]);
+    let mut dev = DevRun::start_with_short_lease(dir.path(), &[]);
     dev.json(&["db", "set", "Test", "Kept", "yes"]);
     let epoch = dev.json(&["group", "show", "Web"])["epoch"].as_u64().unwrap();
     let pids = dev.processes();
@@ -59,7 +59,7 @@ fn services_stop_when_dev_is_killed() {
 #[test]
 fn what_a_killed_dev_leaves_is_ended_by_the_next_one() {
     let dir = tempfile::tempdir().unwrap();
-    let mut first = DevRun::start(dir.path(), &[]);
+    let mut first = DevRun::start_with_short_lease(dir.path(), &[]);
     // Stopped services cannot stop by themselves.
     let left: Vec<u32> = ["n1", "n2", "n3"].iter().map(|node| first.service_pid(node)).collect();
     for pid in &left {
@@ -123,8 +123,7 @@ fn the_usual_cluster_is_found_without_being_named() {
     let dir = state.path().join("quorate/dev");
     let dev = DevRun::start(&dir, &["--nodes", "1", "--no-demo"]);
     if std::path::Path::new("/run/quorate/quorate.sock").exists() {
-        eprintln!("skipped: a service of this machine is there, and it is the one that is meant");
-        return;
+        return lab::skip("run it on a machine where the service of Quorate does not run");
     }
     let output =
         crate::support::quorate().env("XDG_STATE_HOME", state.path()).args(["group", "list"]).output().unwrap();

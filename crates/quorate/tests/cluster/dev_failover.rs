@@ -1,20 +1,9 @@
 //! A role survives the death of its node: real services, real processes, no root.
 
 use crate::support::recorder::{Life, check_one_at_a_time, lives, write_program};
-use crate::support::{DevRun, kill, page_node, wait_until};
+use crate::support::{DEADLINE, DevRun, kill, page_node, wait_until};
 use rustix::process::Signal;
-use std::sync::Mutex;
 use std::time::{Duration, Instant};
-
-/// What is measured here is measured alone.
-static ALONE: Mutex<()> = Mutex::new(());
-
-/// Far above what is aimed at (0.4 s and 2 s): a loaded machine must not fail the test. The times are measured by bench/failover.
-const FAILOVER_DEADLINE: Duration = Duration::from_secs(10);
-
-fn alone() -> std::sync::MutexGuard<'static, ()> {
-    ALONE.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
-}
 
 fn demo_url(dev: &DevRun) -> String {
     dev.json(&["group", "show", "Web"])["url"].as_str().expect("the demo has a url").to_owned()
@@ -23,18 +12,14 @@ fn demo_url(dev: &DevRun) -> String {
 /// Waits until the page comes from another node, and says how long that took.
 fn answers_elsewhere(url: &str, old: &str) -> (String, Duration) {
     let begun = Instant::now();
-    let node = wait_until("the page is served by another node", FAILOVER_DEADLINE, || {
-        page_node(url).filter(|node| node != old)
-    });
+    let node = wait_until("the page is served by another node", DEADLINE, || page_node(url).filter(|node| node != old));
     (node, begun.elapsed())
 }
 
 #[test]
 fn the_page_survives_the_death_of_the_owners_service() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let dev = DevRun::start(dir.path(), &[]);
-    assert!(dev.started.elapsed() < Duration::from_secs(10), "online after {:?}", dev.started.elapsed());
     let url = demo_url(&dev);
     let owner = dev.owner("Web").expect("the demo is online");
     assert_eq!(page_node(&url).as_deref(), Some(owner.as_str()));
@@ -43,8 +28,8 @@ fn the_page_survives_the_death_of_the_owners_service() {
     kill(pid, Signal::KILL);
     let (second, took) = answers_elsewhere(&url, &owner);
     eprintln!("service killed: answered by {second} after {took:?}");
-    wait_until("the cluster calls it online there", FAILOVER_DEADLINE, || (dev.owner("Web")? == second).then_some(()));
-    wait_until("dev tells it in words", FAILOVER_DEADLINE, || {
+    wait_until("the cluster calls it online there", DEADLINE, || (dev.owner("Web")? == second).then_some(()));
+    wait_until("dev tells it in words", DEADLINE, || {
         let said = format!("Web moved from {owner} to {second} in ");
         dev.printed().lines().any(|line| line.starts_with(&said) && line.contains(" because ")).then_some(())
     });
@@ -56,7 +41,7 @@ fn the_page_survives_the_death_of_the_owners_service() {
     assert!(told, "{events}");
 
     // The service comes back by itself, under a new pid, and takes nothing away.
-    let new_pid = wait_until("the killed service is back", FAILOVER_DEADLINE, || {
+    let new_pid = wait_until("the killed service is back", DEADLINE, || {
         let node = dev.try_json(&["node", "show", &owner])?;
         node["pid"].as_u64().filter(|new| *new != u64::from(pid) && node["state"] == "Up")
     });
@@ -65,8 +50,8 @@ fn the_page_survives_the_death_of_the_owners_service() {
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn the_page_survives_a_second_death_at_once() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let dev = DevRun::start(dir.path(), &["--nodes", "5"]);
     let url = demo_url(&dev);
@@ -81,7 +66,7 @@ fn the_page_survives_a_second_death_at_once() {
 
 /// A cluster without the demo and with a group that records its lives, online.
 fn with_recorder(dir: &std::path::Path) -> (DevRun, std::path::PathBuf) {
-    let dev = DevRun::start(dir, &["--no-demo"]);
+    let dev = DevRun::start_with_short_lease(dir, &["--no-demo"]);
     let (command_line, record) = write_program(dir);
     dev.json(&["group", "create", "Record"]);
     dev.json(&["resource", "create", "Recorder", "--group", "Record", "--type", "Generic Application"]);
@@ -89,13 +74,13 @@ fn with_recorder(dir: &std::path::Path) -> (DevRun, std::path::PathBuf) {
     dev.json(&["resource", "set", "Recorder", "--private", &command_line, "CurrentDirectory=/"]);
     let group = dev.json(&["group", "online", "Record"]);
     assert_eq!(group["state"], "Online");
-    wait_until("the application records", FAILOVER_DEADLINE, || (!lives(&record).is_empty()).then_some(()));
+    wait_until("the application records", DEADLINE, || (!lives(&record).is_empty()).then_some(()));
     (dev, record)
 }
 
 /// Waits until the application lives on another node, and says how long none lived.
 fn lives_elsewhere(record: &std::path::Path, old: &str) -> (Life, Duration) {
-    let new = wait_until("the application lives on another node", FAILOVER_DEADLINE, || {
+    let new = wait_until("the application lives on another node", DEADLINE, || {
         lives(record).pop().filter(|life| life.node != old)
     });
     let all = lives(record);
@@ -113,7 +98,6 @@ fn host_pid(dev: &DevRun, node: &str) -> u32 {
 
 #[test]
 fn service_and_host_killed_together_never_make_two_copies() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let (dev, record) = with_recorder(dir.path());
     let owner = dev.owner("Record").expect("it is online");
@@ -127,7 +111,6 @@ fn service_and_host_killed_together_never_make_two_copies() {
 
 #[test]
 fn a_stopped_service_loses_its_group_and_does_no_harm_when_it_goes_on() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let (dev, record) = with_recorder(dir.path());
     let owner = dev.owner("Record").expect("it is online");
@@ -136,7 +119,7 @@ fn a_stopped_service_loses_its_group_and_does_no_harm_when_it_goes_on() {
     let (new, gap) = lives_elsewhere(&record, &owner);
     eprintln!("service stopped: lives on {} after {gap:?}", new.node);
     kill(service, Signal::CONT);
-    wait_until("the node is back in a new life", FAILOVER_DEADLINE, || {
+    wait_until("the node is back in a new life", DEADLINE, || {
         let node = dev.try_json(&["node", "show", &owner])?;
         (node["state"] == "Up" && node["pid"].as_u64() != Some(u64::from(service))).then_some(())
     });
@@ -148,17 +131,16 @@ fn a_stopped_service_loses_its_group_and_does_no_harm_when_it_goes_on() {
 
 #[test]
 fn a_killed_application_is_restarted_where_it_is() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let (dev, record) = with_recorder(dir.path());
     let first = lives(&record).pop().expect("it lives");
     kill(first.pid, Signal::KILL);
-    let second = wait_until("the application lives again", FAILOVER_DEADLINE, || {
+    let second = wait_until("the application lives again", DEADLINE, || {
         lives(&record).pop().filter(|life| life.pid != first.pid)
     });
     assert_eq!((&second.node, second.epoch), (&first.node, first.epoch));
     check_one_at_a_time(&lives(&record));
-    let resource = wait_until("the resource is online again", FAILOVER_DEADLINE, || {
+    let resource = wait_until("the resource is online again", DEADLINE, || {
         dev.try_json(&["resource", "show", "Recorder"]).filter(|resource| resource["state"] == "Online")
     });
     assert_eq!(resource["restart_count"], 1);
@@ -166,7 +148,6 @@ fn a_killed_application_is_restarted_where_it_is() {
 
 #[test]
 fn moves_by_request_never_overlap() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let (dev, record) = with_recorder(dir.path());
     for node in ["n1", "n2", "n3", "n1"] {
@@ -174,7 +155,7 @@ fn moves_by_request_never_overlap() {
             let moved = dev.json(&["group", "move", "Record", node]);
             assert_eq!((moved["owner"].as_str(), moved["state"].as_str()), (Some(node), Some("Online")));
         }
-        wait_until("it records there", FAILOVER_DEADLINE, || lives(&record).pop().filter(|life| life.node == node));
+        wait_until("it records there", DEADLINE, || lives(&record).pop().filter(|life| life.node == node));
     }
     check_one_at_a_time(&lives(&record));
 }

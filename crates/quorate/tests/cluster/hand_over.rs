@@ -1,12 +1,11 @@
 //! A service becomes another program, and what its node runs does not notice.
 
 use crate::support::recorder::{check_one_at_a_time, lives, write_program};
-use crate::support::{DEADLINE, Services, found, kill, wait_until};
+use crate::support::{DEADLINE, Lease, Services, found_with_short_lease, kill, wait_until};
 use lab::copy_program;
 use rustix::process::Signal;
 use serde_json::Value as Json;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
 
 /// Hand-overs of one node in a row.
 const TIMES: u64 = 10;
@@ -42,7 +41,7 @@ fn runs_on(record: &Path) {
 #[test]
 fn a_node_hands_over_again_and_again_and_its_application_runs_on() {
     let dir = tempfile::tempdir().unwrap();
-    let services = found(dir.path(), 3);
+    let services = found_with_short_lease(dir.path(), 3);
     let record = bring_recorder_online(&services);
     let node = owner(&services);
     let before = services.json(node, &["status"]);
@@ -69,7 +68,7 @@ fn a_node_hands_over_again_and_again_and_its_application_runs_on() {
 #[test]
 fn the_leader_hands_over_and_so_does_a_node_alone() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     let record = bring_recorder_online(&services);
     let node = owner(&services);
     services.json(node, &["cluster", "transfer-leader", &format!("n{node}")]);
@@ -78,7 +77,7 @@ fn the_leader_hands_over_and_so_does_a_node_alone() {
     drop(services);
 
     let dir = tempfile::tempdir().unwrap();
-    services = found(dir.path(), 1);
+    services = found_with_short_lease(dir.path(), 1);
     let record = bring_recorder_online(&services);
     services.json(1, &["node", "hand-over"]);
     services.json(1, &["node", "hand-over"]);
@@ -88,7 +87,7 @@ fn the_leader_hands_over_and_so_does_a_node_alone() {
 #[test]
 fn a_successor_that_is_killed_fails_over_as_fast_as_any_service() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     let record = bring_recorder_online(&services);
     let node = owner(&services);
     services.json(node, &["node", "hand-over"]);
@@ -108,12 +107,14 @@ fn a_successor_that_is_killed_fails_over_as_fast_as_any_service() {
 #[test]
 fn a_node_lost_after_a_hand_over_is_replaced_as_fast_as_any() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     let record = bring_recorder_online(&services);
     let node = owner(&services);
     services.json(node, &["node", "hand-over"]);
     let lease_left = |services: &Services| number(&services.json(node, &["status"])["lease_remaining_ms"]);
-    wait_until("the lease is of the usual length", DEADLINE, || (lease_left(&services) <= 1_000).then_some(()));
+    wait_until("the lease is of the usual length", DEADLINE, || {
+        (lease_left(&services) <= Lease::Short.ms()).then_some(())
+    });
     // Each look is compared with the one before: a single look may catch the lease at its longest.
     let mut last = lease_left(&services);
     for _ in 0..3 {
@@ -123,14 +124,15 @@ fn a_node_lost_after_a_hand_over_is_replaced_as_fast_as_any() {
         });
     }
     services.node(node).end_with_everything();
-    let lost = Instant::now();
     let other = 1 + node % 3;
     wait_until("the group runs elsewhere", DEADLINE, || {
         let group = services.try_json(other, &["group", "show", "G"])?;
         (group["state"] == "Online" && group["owner_id"] != node).then_some(())
     });
-    // With the long lease it would be 12 s.
-    assert!(lost.elapsed() < Duration::from_secs(7), "{:?}", lost.elapsed());
+    // From the last contact. The leader computes it, and with the long lease it would be 10 s.
+    let events = services.json(other, &["events", "--for", "group:G"]);
+    let lease_end = events.as_array().unwrap().iter().find_map(|event| event["phases"]["lease_end"].as_u64());
+    assert!(lease_end.is_some_and(|ms| ms < 2 * Lease::Short.ms()), "{events:#}");
     check_one_at_a_time(&lives(&record));
 }
 
@@ -140,7 +142,7 @@ fn a_newer_program_takes_over_and_one_that_cannot_changes_nothing() {
     // A program of its own for this cluster, as a package installs it.
     let program = dir.path().join("quorate");
     copy_program(Path::new(env!("CARGO_BIN_EXE_quorate")), &program);
-    let mut services = Services::found(&program, dir.path(), 2);
+    let mut services = Services::found(&program, dir.path(), 2).with_lease(Lease::Long);
     services.client = crate::support::program().to_owned();
     let record = bring_recorder_online(&services);
     let node = owner(&services);
@@ -192,7 +194,7 @@ fn wait_until_elsewhere(services: &Services, node: u32) {
 #[test]
 fn a_service_that_was_asked_to_stop_is_not_replaced_but_ends() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     bring_stubborn_online(&services);
     let node = owner(&services);
     kill(services.node(node).pid(), Signal::TERM);
@@ -208,7 +210,7 @@ fn a_service_that_was_asked_to_stop_is_not_replaced_but_ends() {
 #[test]
 fn a_service_that_is_asked_to_stop_while_it_hands_over_ends() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     bring_stubborn_online(&services);
     let node = owner(&services);
     // It takes a moment until another one leads.

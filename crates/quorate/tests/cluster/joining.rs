@@ -3,14 +3,6 @@
 use crate::support::{DEADLINE, Services, kill, run, stderr, unconfigured, wait_until};
 use rustix::process::Signal;
 use serde_json::Value as Json;
-use std::sync::Mutex;
-
-/// Heavy for a small machine side by side.
-static ALONE: Mutex<()> = Mutex::new(());
-
-fn alone() -> std::sync::MutexGuard<'static, ()> {
-    ALONE.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
-}
 
 /// Where its service waits to be configured, and then is reached by other nodes.
 fn address(services: &Services, id: u32) -> String {
@@ -21,6 +13,7 @@ fn create(services: &Services) {
     let created =
         services.json(1, &["cluster", "create", "joined", "--node-name", "n1", "--address", &address(services, 1)]);
     assert_eq!((&created["name"], &created["nodes_up"]), (&"joined".into(), &1.into()));
+    services.json(1, &["cluster", "set", &lab::Lease::Short.property()]);
 }
 
 fn join_code(services: &Services, id: u32) -> String {
@@ -44,7 +37,6 @@ fn settings_file(services: &Services, id: u32) -> std::path::PathBuf {
 
 #[test]
 fn three_machines_become_a_cluster_by_a_handful_of_commands() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let services = unconfigured(dir.path(), 3);
     create(&services);
@@ -63,7 +55,6 @@ fn three_machines_become_a_cluster_by_a_handful_of_commands() {
 
 #[test]
 fn a_wrong_code_is_refused_and_nothing_has_changed() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let services = unconfigured(dir.path(), 2);
     create(&services);
@@ -102,7 +93,6 @@ fn a_wrong_code_is_refused_and_nothing_has_changed() {
 
 #[test]
 fn a_node_is_not_made_a_node_again() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let services = unconfigured(dir.path(), 2);
     create(&services);
@@ -172,7 +162,6 @@ fn a_machine_without_a_cluster_says_so_to_every_request() {
 
 #[test]
 fn a_kill_on_the_way_to_normal_service_costs_nothing() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let mut services = unconfigured(dir.path(), 2);
     create(&services);
@@ -213,7 +202,6 @@ fn settings_that_were_not_finished_are_none() {
 
 #[test]
 fn a_cluster_is_destroyed_and_its_machines_wait_again() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let services = unconfigured(dir.path(), 2);
     create(&services);
@@ -243,7 +231,6 @@ fn a_cluster_is_destroyed_and_its_machines_wait_again() {
 
 #[test]
 fn an_evicted_node_is_reset_and_taken_in_again() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let mut services = unconfigured(dir.path(), 3);
     create(&services);

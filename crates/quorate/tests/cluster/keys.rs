@@ -1,6 +1,6 @@
 //! A caller is taken for a node only when it has the node's key.
 
-use crate::support::{DEADLINE, Services, found, wait_until};
+use crate::support::{DEADLINE, Services, found_with_short_lease, wait_until};
 use bytes::Bytes;
 use model::{Guid, NodeId, VoterId};
 use peer_proto::peer::peer_client::PeerClient;
@@ -27,7 +27,7 @@ fn setting(services: &Services, name: &str) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn who_says_that_he_is_a_node_is_not_heard() {
     let dir = tempfile::tempdir().unwrap();
-    let services = found(dir.path(), 3);
+    let services = found_with_short_lease(dir.path(), 3);
     wait_until("the keys are known", DEADLINE, || keys_are_known(&services));
     let (instance, address) = (setting(&services, "instance"), setting(&services, "peer_listen"));
     let cluster_instance: Guid = instance.parse().expect("a GUID");
@@ -67,7 +67,7 @@ async fn who_says_that_he_is_a_node_is_not_heard() {
 #[test]
 fn a_node_with_another_key_stays_out_until_it_has_its_own_again() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     wait_until("the keys are known", DEADLINE, || keys_are_known(&services));
     let key: PathBuf = services.files(3).join("state/node.key");
     services.node(3).stop();

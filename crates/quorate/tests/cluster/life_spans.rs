@@ -27,10 +27,6 @@ beat "$1"
 
 const GROUP: &str = "Record";
 
-/// What is demanded is 2 s on an idle machine; a busy one gets this many times as long.
-const BUSY_MACHINE: u32 = 10;
-const RECOVERY: Duration = Duration::from_secs(2 * BUSY_MACHINE as u64);
-
 /// What happens to the owner of the group.
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Fault {
@@ -79,7 +75,7 @@ struct Recorded {
 
 impl Recorded {
     fn start(dir: &Path) -> Recorded {
-        let dev = DevRun::start(dir, &["--no-demo"]);
+        let dev = DevRun::start_with_short_lease(dir, &["--no-demo"]);
         let (program, record) = (dir.join("recorder.sh"), dir.join("record"));
         std::fs::write(&program, PROGRAM).unwrap();
         dev.json(&["group", "create", GROUP]);
@@ -98,7 +94,7 @@ impl Recorded {
 
     /// The present life, which began after this many others, and beats together with its child.
     fn lives_after(&self, before: usize) -> Life {
-        wait_until("the application lives with its child", RECOVERY, || {
+        wait_until("the application lives with its child", DEADLINE, || {
             let all = lives(&self.record);
             let last = all.last().filter(|_| all.len() > before)?;
             lives(&self.child_record).iter().any(|child| child.pid == last.pid).then(|| last.clone())
@@ -220,7 +216,7 @@ fn go_through(recorded: &Recorded, fault: Fault, owner: &str) {
     let stopped = recorded.inflict(fault, owner, &life);
     let new = if fault.leaves_it_alone() {
         if stopped.is_some() {
-            // The lease is 1 s.
+            // A fraction of the lease.
             wait_until("a moment is over", DEADLINE, || (begun.elapsed() > Duration::from_millis(300)).then_some(()));
         }
         let beats = lives(&recorded.record).last().expect("it lives").last_us;

@@ -1,6 +1,6 @@
 //! What a service takes of its machine, and what it lets others take.
 
-use crate::support::{DEADLINE, found, wait_until};
+use crate::support::{DEADLINE, found_with_short_lease, wait_until};
 use std::io::{Read, Write};
 use std::os::unix::net::{UnixDatagram, UnixStream};
 use std::time::Duration;
@@ -16,7 +16,7 @@ fn files(pid: u32) -> (String, String) {
 #[test]
 fn a_service_has_all_files_it_may_and_says_that_it_is_leaving() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 2);
+    let mut services = found_with_short_lease(dir.path(), 2);
     assert!(services.node(1).stop().success());
     let path = dir.path().join("notify");
     let manager = UnixDatagram::bind(&path).unwrap();
@@ -45,7 +45,7 @@ fn a_service_has_all_files_it_may_and_says_that_it_is_leaving() {
 #[test]
 fn a_connection_that_says_nothing_is_closed_and_one_that_speaks_is_served() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 1);
+    let mut services = found_with_short_lease(dir.path(), 1);
     let connect = || {
         let stream = UnixStream::connect(services.socket(1)).unwrap();
         stream.set_read_timeout(Some(DEADLINE)).unwrap();

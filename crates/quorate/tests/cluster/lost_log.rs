@@ -5,14 +5,6 @@ use crate::support::{DEADLINE, Services, kill, processes_naming, run, stderr, st
 use rustix::process::Signal;
 use std::path::{Path, PathBuf};
 use std::process::Output;
-use std::sync::Mutex;
-
-/// Heavy for a small machine side by side.
-static ALONE: Mutex<()> = Mutex::new(());
-
-fn alone() -> std::sync::MutexGuard<'static, ()> {
-    ALONE.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
-}
 
 /// A command as it was printed, to the service of one node.
 fn typed(services: &Services, id: u32, line: &str) -> Output {
@@ -27,6 +19,7 @@ fn typed(services: &Services, id: u32, line: &str) -> Output {
 fn create(services: &Services) {
     let address = &services.nodes[0].arguments[1];
     services.json(1, &["cluster", "create", "lasting", "--node-name", "n1", "--address", address]);
+    services.json(1, &["cluster", "set", &lab::Lease::Short.property()]);
     // No test waits a minute between an eviction and the next node.
     services.json(1, &["cluster", "set", "AddEvictDelay=0"]);
 }
@@ -77,7 +70,6 @@ fn steps(line: &str) -> Vec<String> {
 
 #[test]
 fn an_emptied_node_refuses_and_returns_by_the_commands_that_it_prints() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let mut services = three(dir.path());
     assert!(services.node(3).stop().success());
@@ -116,7 +108,6 @@ fn an_emptied_node_refuses_and_returns_by_the_commands_that_it_prints() {
 /// The first node was a majority of one when the copy was made.
 #[test]
 fn the_first_node_does_not_lead_a_cluster_of_its_own_from_an_old_copy() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let mut services = unconfigured(dir.path(), 3);
     create(&services);
@@ -155,7 +146,6 @@ fn the_first_node_does_not_lead_a_cluster_of_its_own_from_an_old_copy() {
 /// Nothing on the machine says that there was a log; the others say it, and from then on the machine knows.
 #[test]
 fn a_voter_without_log_and_mark_learns_from_the_others_that_it_had_one() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
     let mut services = three(dir.path());
     // What comes after it has on disk that three vote.

@@ -1,7 +1,7 @@
-//! Virtual machines that move while they run. In the place of QEMU is a program that counts and speaks its protocol; `packaging/test-machines` has the
+//! Virtual machines that move while they run. In the place of QEMU is `lab qemu`, which counts and speaks its protocol; `packaging/test-machines` has the
 //! real one.
 
-use crate::support::{DEADLINE, DevRun, kill, run, stderr, wait_until};
+use crate::support::{DEADLINE, DevRun, Lease, kill, run, stderr, wait_until};
 use rustix::process::Signal;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -24,10 +24,15 @@ impl Machine {
     fn start(dir: &Path) -> Machine {
         let bin = dir.join("bin");
         std::fs::create_dir(&bin).unwrap();
-        let qemu = include_str!("../machine/qemu");
-        lab::write_script(&bin.join(format!("qemu-system-{}", std::env::consts::ARCH)), qemu);
+        let qemu = format!("#!/bin/sh\nexec '{}' qemu \"$@\"\n", lab::tool().unwrap().display());
+        lab::write_script(&bin.join(format!("qemu-system-{}", std::env::consts::ARCH)), &qemu);
         let path = format!("{}:{}", bin.display(), std::env::var("PATH").unwrap_or_default());
-        let dev = DevRun::start_with(&dir.join("dev"), &["--nodes", "3", "--no-demo"], &[("PATH", Path::new(&path))]);
+        let dev = DevRun::launch(
+            &dir.join("dev"),
+            &["--nodes", "3", "--no-demo"],
+            &[("PATH", Path::new(&path))],
+            Lease::Short,
+        );
         let (image, log) = (dir.join("mail.img"), dir.join("serial"));
         std::fs::write(&image, [0; 512]).unwrap();
         let (image, options) = (image.display().to_string(), format!("Options=-serial file:{}", log.display()));

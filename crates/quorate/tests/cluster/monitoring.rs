@@ -221,20 +221,12 @@ impl Drop for MailServer {
 /// Nothing where it is not installed.
 fn mail_server(folder: &Path) -> Option<MailServer> {
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
-    let mut server = Command::new("aiosmtpd");
+    let mut server = Command::new(lab::program_or_skip("aiosmtpd")?);
     server.args(["--nosetuid", "--listen", &address, "--class", "aiosmtpd.handlers.Mailbox"]).arg(folder);
-    match server.stdout(Stdio::null()).stderr(Stdio::null()).spawn() {
-        Ok(process) => {
-            let server = MailServer { address, process };
-            wait_until("it listens", DEADLINE, || TcpStream::connect(&server.address).ok());
-            Some(server)
-        }
-        Err(error) => {
-            assert!(std::env::var_os("CI").is_none(), "CI leaves nothing out, and aiosmtpd does not start: {error}");
-            eprintln!("left out: aiosmtpd does not start: {error}");
-            None
-        }
-    }
+    let process = server.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
+    let server = MailServer { address, process };
+    wait_until("it listens", DEADLINE, || TcpStream::connect(&server.address).ok());
+    Some(server)
 }
 
 #[test]
@@ -285,7 +277,7 @@ fn what_cannot_be_told_is_said() {
 #[test]
 fn a_taken_port_keeps_nobody_from_running() {
     let dir = tempfile::tempdir().unwrap();
-    DevRun::start(dir.path(), &["--nodes", "1", "--no-demo"]).stop();
+    DevRun::start_with_short_lease(dir.path(), &["--nodes", "1", "--no-demo"]).stop();
     let cluster = std::fs::read_to_string(dir.path().join("cluster.json")).unwrap();
     let port = serde_json::from_str::<Json>(&cluster).unwrap()["nodes"][0]["web_port"].as_u64().unwrap();
     let taken = TcpListener::bind(("127.0.0.1", port as u16)).unwrap();

@@ -1,15 +1,7 @@
 //! Clusters of other sizes, and clusters that grow and shrink.
 
-use crate::support::{DEADLINE, Services, found, wait_until};
+use crate::support::{DEADLINE, Services, found_with_short_lease, wait_until};
 use lab::services::free_address;
-use std::sync::Mutex;
-
-/// Heavy for a small machine side by side.
-static ALONE: Mutex<()> = Mutex::new(());
-
-fn alone() -> std::sync::MutexGuard<'static, ()> {
-    ALONE.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
-}
 
 /// Adds the node with the next number by `node add`, and starts its service.
 fn add_node(services: &mut Services, id: u32) {
@@ -44,9 +36,8 @@ fn owner_id(services: &Services, asked: u32, group: &str) -> Option<u64> {
 
 #[test]
 fn three_nodes_become_four_and_three_again() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     services.json(1, &["db", "set", "Kept", "Before", "the fourth came"]);
     services.bring_sleeper_online("Sleeper");
     add_node(&mut services, 4);
@@ -95,9 +86,8 @@ fn three_nodes_become_four_and_three_again() {
 
 #[test]
 fn leadership_goes_where_it_is_sent_and_nothing_that_runs_moves() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
-    let services = found(dir.path(), 3);
+    let services = found_with_short_lease(dir.path(), 3);
     services.bring_sleeper_online("Sleeper");
     let group = |asked| {
         let group = services.json(asked, &["group", "show", "Sleeper"]);
@@ -117,9 +107,8 @@ fn leadership_goes_where_it_is_sent_and_nothing_that_runs_moves() {
 
 #[test]
 fn one_node_alone_becomes_three() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 1);
+    let mut services = found_with_short_lease(dir.path(), 1);
     services.bring_sleeper_online("Sleeper");
     for id in [2, 3] {
         add_node(&mut services, id);
@@ -135,10 +124,10 @@ fn one_node_alone_becomes_three() {
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn five_nodes_bear_the_loss_of_two() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 5);
+    let mut services = found_with_short_lease(dir.path(), 5);
     services.bring_sleeper_online("Sleeper");
     assert_eq!(voters(&services), Some(5));
     let owner = wait_until("it is online", DEADLINE, || owner_id(&services, 1, "Sleeper")) as u32;
@@ -155,9 +144,8 @@ fn five_nodes_bear_the_loss_of_two() {
 
 #[test]
 fn a_node_with_another_address_is_found_again_when_the_cluster_is_told() {
-    let _alone = alone();
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     let before = services.json(1, &["node", "show", "n2"])["address"].as_str().unwrap().to_owned();
     let refused = services.refused(1, &["node", "set", "n2", "Address=127.0.0.1:1"]);
     assert_eq!(refused["code"], 5056, "{refused}");

@@ -1,6 +1,6 @@
 //! The word to the service manager (sd_notify(3)): ready when the service answers, stopping when it hands over.
 
-use crate::support::{found, wait_until};
+use crate::support::{found_with_short_lease, wait_until};
 use std::os::unix::net::UnixDatagram;
 use std::path::Path;
 use std::time::Duration;
@@ -23,7 +23,7 @@ fn bind(path: &Path) -> UnixDatagram {
 fn the_service_manager_is_told_ready_and_stopping() {
     let deadline = Duration::from_secs(30);
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 1);
+    let mut services = found_with_short_lease(dir.path(), 1);
     services.node(1).end();
 
     let path = dir.path().join("notify");
@@ -51,7 +51,7 @@ fn the_service_manager_is_told_ready_and_stopping() {
 #[test]
 fn without_a_service_manager_nothing_is_amiss() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 1);
+    let mut services = found_with_short_lease(dir.path(), 1);
     services.node(1).end();
     services.node(1).environment = vec![("NOTIFY_SOCKET".to_owned(), "/nowhere/at/all".to_owned())];
     services.node(1).start();

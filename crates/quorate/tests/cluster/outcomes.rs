@@ -1,6 +1,6 @@
 //! A change is done, or refused and certainly not done, or the command says that it does not know.
 
-use crate::support::{DEADLINE, Services, found, kill, quorate, stderr, wait_until};
+use crate::support::{DEADLINE, Services, found_with_short_lease, kill, quorate, stderr, wait_until};
 use rustix::process::Signal;
 use serde_json::Value as Json;
 use std::process::{Command, Output, Stdio};
@@ -35,17 +35,21 @@ fn error(output: &Output) -> Json {
 #[test]
 fn a_leader_that_loses_its_majority_does_not_call_a_proposal_refused() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     let (leader, others) = leader_and_others(&mut services);
+    let leading = services.node(leader).pid();
     others.iter().for_each(|pid| kill(*pid, Signal::STOP));
     // It is in the leader's log, and the others take it when they go on, or not.
-    let output = set(&services, leader, "Open", "3s").output().expect("the binary runs");
+    let output = set(&services, leader, "Open", "6s").output().expect("the binary runs");
     assert_eq!(output.status.code(), Some(NOT_KNOWN), "{}", stderr(&output));
     let error = error(&output);
     assert_eq!((&error["outcome"], &error["code"]), (&"unknown".into(), &1460.into()), "{error}");
     assert_eq!(error["next"], "quorate db get Test");
 
-    // By now there is no leader, and no node takes what comes.
+    // Its lease ends and its service starts again. From then on there is no leader, and no node takes what comes.
+    wait_until("its next service answers", DEADLINE, || {
+        (services.node(leader).pid() != leading).then(|| services.try_json(leader, &["node", "status"]))?
+    });
     let output = set(&services, leader, "Refused", "30s").output().expect("the binary runs");
     let error = self::error(&output);
     assert_eq!((output.status.code(), &error["outcome"], &error["code"]), (Some(1), &"refused".into(), &5925.into()));
@@ -58,7 +62,7 @@ fn a_leader_that_loses_its_majority_does_not_call_a_proposal_refused() {
 #[test]
 fn a_command_waits_for_a_leader_that_stands_still_until_it_knows() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     let (leader, others) = leader_and_others(&mut services);
     let before = last_index(&services, leader).expect("it answers");
     others.iter().for_each(|pid| kill(*pid, Signal::STOP));

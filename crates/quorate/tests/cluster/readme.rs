@@ -14,7 +14,7 @@ fn the_first_screen_of_the_readme_works() {
     let lines = tried.lines().skip(2).map_while(|line| line.strip_prefix("    "));
     let mut killed = None;
     for line in lines {
-        let command = line.strip_prefix("target/release/").unwrap_or(line);
+        let command = line.strip_prefix("target/debug/").unwrap_or(line);
         if command.contains("PID") {
             let owner = dev.owner("Web").expect("the demo is online");
             terminal.done(&command.replace("PID", &dev.service_pid(&owner).to_string()));

@@ -1,6 +1,6 @@
 //! What was acknowledged survives the death of everything; what is damaged is said, and never guessed.
 
-use crate::support::{DEADLINE, DevRun, found, kill, page_node, program, wait_until};
+use crate::support::{DEADLINE, DevRun, found_with_short_lease, kill, page_node, program, wait_until};
 use lab::Service;
 use lab::services::is_member;
 use rustix::process::Signal;
@@ -25,7 +25,7 @@ fn write_values(json: &dyn Fn(&[&str]) -> Json) {
 #[test]
 fn everything_killed_at_once_comes_back_as_it_was() {
     let dir = tempfile::tempdir().unwrap();
-    let mut dev = DevRun::start(dir.path(), &[]);
+    let mut dev = DevRun::start_with_short_lease(dir.path(), &[]);
     write_values(&|arguments| dev.json(arguments));
     let kept = dev.json(&["db", "tree", "Kept"]);
     let instance = dev.json(&["cluster", "show"])["instance"].clone();
@@ -74,7 +74,7 @@ fn everything_killed_at_once_comes_back_as_it_was() {
 #[test]
 fn a_damaged_journal_stops_its_node_with_a_sentence_and_the_others_go_on() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     write_values(&|arguments| services.json(1, arguments));
     services.bring_sleeper_online("Sleeper");
     let kept = services.json(1, &["db", "tree", "Kept"]);
@@ -142,7 +142,7 @@ fn a_damaged_journal_stops_its_node_with_a_sentence_and_the_others_go_on() {
 #[test]
 fn a_single_node_comes_back_by_itself() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 1);
+    let mut services = found_with_short_lease(dir.path(), 1);
     write_values(&|arguments| services.json(1, arguments));
     services.bring_sleeper_online("Sleeper");
     let kept = services.json(1, &["db", "tree", "Kept"]);
@@ -170,7 +170,7 @@ fn expect_refusal(service: &mut Service, log: &Path, reason: &str) {
 #[test]
 fn what_an_earlier_life_left_ends_also_when_the_service_cannot_run() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 1);
+    let mut services = found_with_short_lease(dir.path(), 1);
     services.bring_sleeper_online("Sleeper");
     let files = services.files(1);
     let (state, log, said) = (files.join("state"), files.join("state/log"), files.join("service.log"));

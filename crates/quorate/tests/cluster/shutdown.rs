@@ -1,6 +1,6 @@
 //! The whole cluster is shut down, and comes back.
 
-use crate::support::{DEADLINE, DevRun, found, run, stderr, wait_until};
+use crate::support::{DEADLINE, DevRun, found_with_short_lease, run, stderr, wait_until};
 
 /// EX_CONFIG: the service is not to be started again by itself.
 const SHUT_DOWN: i32 = 78;
@@ -8,7 +8,7 @@ const SHUT_DOWN: i32 = 78;
 #[test]
 fn every_service_stops_and_the_next_start_brings_back_what_was_online() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     services.bring_sleeper_online("A");
     services.bring_sleeper_online("B");
     let owner = |group| services.json(1, &["group", "show", group])["owner"].clone();
@@ -58,7 +58,7 @@ fn every_service_stops_and_the_next_start_brings_back_what_was_online() {
 fn quorate_dev_ends_with_its_cluster_and_starts_it_again() {
     let dir = tempfile::tempdir().unwrap();
     {
-        let dev = DevRun::start(dir.path(), &["--no-demo"]);
+        let dev = DevRun::start_with_short_lease(dir.path(), &["--no-demo"]);
         dev.json(&["cluster", "shutdown", "--force"]);
         wait_until("dev has ended", DEADLINE, || dev.printed().contains("the cluster was shut down").then_some(()));
         wait_until("nothing of it runs", DEADLINE, || {

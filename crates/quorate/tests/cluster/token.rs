@@ -96,11 +96,12 @@ fn who_has_a_token_may_do_what_it_says_until_it_is_removed() {
 
 #[test]
 fn who_has_a_certificate_needs_no_token() {
+    let Some(openssl) = lab::program_or_skip("openssl") else { return };
     let dir = tempfile::tempdir().unwrap();
     let dev = DevRun::start(&dir.path().join("dev"), &["--nodes", "1", "--no-demo"]);
     let laptop = Laptop { home: tempfile::tempdir().unwrap() };
     let [key, certificate] = ["key.pem", "certificate.pem"].map(|name| laptop.save(name, "", 0o600));
-    let mut made = std::process::Command::new("openssl");
+    let mut made = std::process::Command::new(openssl);
     made.args("req -x509 -newkey ed25519 -nodes -subj /CN=ada -keyout".split(' '))
         .arg(&key)
         .arg("-out")

@@ -3,7 +3,7 @@
 #[allow(dead_code, reason = "the places are tried elsewhere")]
 #[path = "../../../witness/tests/places/kinds.rs"]
 mod kinds;
-use crate::support::{DEADLINE, Services, found, wait_until};
+use crate::support::{DEADLINE, Services, found_with_short_lease, wait_until};
 use lab::quorate::witness_is_free;
 use serde_json::Value as Json;
 use std::path::Path;
@@ -42,7 +42,7 @@ fn wait_free(share: &Path) {
 #[test]
 fn either_node_may_be_lost_one_after_the_other() {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let mut services = found(dir.path(), 2);
+    let mut services = found_with_short_lease(dir.path(), 2);
     with_witness(share.path(), &services);
     for (lost, left) in [(1, 2), (2, 1), (1, 2)] {
         services.node(lost).end_with_everything();
@@ -58,7 +58,7 @@ fn either_node_may_be_lost_one_after_the_other() {
 #[test]
 fn of_two_nodes_alone_one_decides() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 2);
+    let mut services = found_with_short_lease(dir.path(), 2);
     let second = |services: &Services, asked: u32| {
         wait_until("a node has the second vote", DEADLINE, || {
             let name = services.try_json(asked, &["quorum", "show"])?["second_vote"].as_str()?.to_owned();
@@ -79,9 +79,10 @@ fn of_two_nodes_alone_one_decides() {
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn five_nodes_with_a_witness_get_by_with_one() {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let mut services = found(dir.path(), 5);
+    let mut services = found_with_short_lease(dir.path(), 5);
     with_witness(share.path(), &services);
     for lost in [1, 2, 3, 4] {
         services.node(lost).end_with_everything();
@@ -102,7 +103,7 @@ fn five_nodes_with_a_witness_get_by_with_one() {
 #[test]
 fn the_witness_may_be_lost() {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let services = found(dir.path(), 2);
+    let services = found_with_short_lease(dir.path(), 2);
     with_witness(share.path(), &services);
     let backup = dir.path().join("backup");
     services.json(1, &["cluster", "backup", backup.to_str().unwrap()]);
@@ -122,7 +123,7 @@ fn the_witness_may_be_in_a_cloud() {
         let url =
             if is_s3 { format!("s3://{}", bucket.name) } else { format!("az://{}/{}", bucket.account, bucket.name) };
         let dir = tempfile::tempdir().unwrap();
-        let mut services = found(dir.path(), 2);
+        let mut services = found_with_short_lease(dir.path(), 2);
         services.wait_all_up();
         let socket = services.socket(1);
         let mut set = crate::support::quorate();
@@ -145,7 +146,7 @@ fn the_witness_may_be_in_a_cloud() {
 #[test]
 fn what_cannot_be_the_witness_is_refused_and_nothing_is_left() {
     let dir = tempfile::tempdir().unwrap();
-    let services = found(dir.path(), 2);
+    let services = found_with_short_lease(dir.path(), 2);
     services.wait_all_up();
     let missing = dir.path().join("missing");
     let refused = services.refused(1, &["quorum", "set", "--file-share", missing.to_str().unwrap()]);
@@ -195,7 +196,7 @@ fn ends_without_running(services: &mut Services, left_behind: &[u32]) {
 #[test]
 fn a_majority_that_was_left_behind_runs_nothing() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 3);
+    let mut services = found_with_short_lease(dir.path(), 3);
     services.bring_sleeper_online(GROUP);
     wait_for_keys(&services, 3);
     for id in 1..=3 {
@@ -218,7 +219,7 @@ fn a_majority_that_was_left_behind_runs_nothing() {
 #[test]
 fn quorum_is_forced_when_the_majority_is_gone() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 2);
+    let mut services = found_with_short_lease(dir.path(), 2);
     services.bring_sleeper_online(GROUP);
     services.json(1, &["db", "set", "Kept", "Value", "1"]);
     let quorum = wait_until("one decides", DEADLINE, || {
@@ -252,7 +253,7 @@ fn quorum_is_forced_when_the_majority_is_gone() {
 #[test]
 fn two_forced_sides_never_merge() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found(dir.path(), 2);
+    let mut services = found_with_short_lease(dir.path(), 2);
     services.bring_sleeper_online(GROUP);
     wait_for_keys(&services, 2);
     for id in [1, 2] {

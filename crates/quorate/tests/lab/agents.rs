@@ -1,5 +1,5 @@
 //! PostgreSQL under its real agent, with its address, in three machines that share its folder. Needs Debian's packages:
-//! `packaging/test-agents` installs them and runs this.
+//! `./check full ignored` installs them and runs this.
 
 use crate::cluster::DEADLINE;
 use lab::commits::{Commits, Kept};
@@ -108,7 +108,7 @@ fn moves_and_outlives_its_service(lab: &Lab, cluster: &Cluster, database: &Datab
 }
 
 #[test]
-#[ignore = "needs Debian's packages: packaging/test-agents"]
+#[ignore = "needs Debian's packages: ./check full ignored"]
 fn postgresql_loses_no_commit() {
     let lab = Lab::new().unwrap_or_else(|error| panic!("{error}"));
     let binary = Path::new(env!("CARGO_BIN_EXE_quorate"));

@@ -1,9 +1,9 @@
 //! The building blocks: a cluster in a lab with a role online, its probe, and one measured fault.
 
 use lab::quorate::{Address, Cluster, Profile};
-use lab::{Lab, NODES, Outage, Probe, Skip, monotonic_ns, outage, wait};
+use lab::{Lab, Lease, NODES, Outage, Probe, Skip, monotonic_ns, outage, wait};
 use std::path::Path;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Condvar, Mutex};
 use std::time::Duration;
 
 /// The longest that a test waits for something that has to happen.
@@ -11,8 +11,27 @@ pub const DEADLINE: Duration = Duration::from_secs(60);
 /// How long one and the same owner answers without a pause before it counts as settled.
 const STEADY: Duration = Duration::from_millis(500);
 
-/// Two clusters at once on a small machine would measure each other.
-static ALONE: Mutex<()> = Mutex::new(());
+/// How many labs run at once. Their probes and heartbeats never pause, so more of them would only slow each other down.
+const LABS_MAX: usize = 3;
+static LABS: Mutex<usize> = Mutex::new(0);
+static LAB_ENDED: Condvar = Condvar::new();
+
+/// The right to run a lab.
+struct Permit;
+
+impl Permit {
+    fn acquire() -> Permit {
+        *LAB_ENDED.wait_while(LABS.lock().unwrap(), |labs| *labs == LABS_MAX).unwrap() += 1;
+        Permit
+    }
+}
+
+impl Drop for Permit {
+    fn drop(&mut self) {
+        *LABS.lock().unwrap() -= 1;
+        LAB_ENDED.notify_one();
+    }
+}
 
 /// Three services, the role online, and a client that asks all the time.
 pub struct Served {
@@ -20,7 +39,7 @@ pub struct Served {
     pub probe: Probe,
     pub cluster: Cluster,
     pub lab: Lab,
-    _alone: MutexGuard<'static, ()>,
+    _permit: Permit,
 }
 
 /// Nothing, with a line that says why, where there can be no lab.
@@ -34,14 +53,18 @@ pub fn served_by(
     address: Address,
     prepare: impl FnOnce(&Lab, &Cluster) -> Result<(), Skip>,
 ) -> Option<Served> {
-    let alone = ALONE.lock().unwrap_or_else(PoisonError::into_inner);
+    let permit = Permit::acquire();
     let lab = Lab::with_nodes_or_skip(nodes)?;
     let cluster =
         Cluster::found(&lab, Path::new(env!("CARGO_BIN_EXE_quorate"))).unwrap_or_else(|error| panic!("{error}"));
+    // Root's heartbeats have real-time priority, so root tests the product's default.
+    if lab.real_time_prefix().is_empty() {
+        cluster.ask(&lab, &["cluster", "set", &Lease::Short.property()]).unwrap_or_else(|error| panic!("{error}"));
+    }
     prepare(&lab, &cluster).unwrap_or_else(|error| panic!("{error}"));
     cluster.make_role(&lab, address).unwrap_or_else(|error| panic!("{error}"));
     let probe = Probe::start(&lab, &[Cluster::role()]).unwrap_or_else(|error| panic!("{error}"));
-    let served = Served { probe, cluster, lab, _alone: alone };
+    let served = Served { probe, cluster, lab, _permit: permit };
     served.settle();
     Some(served)
 }

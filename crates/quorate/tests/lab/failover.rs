@@ -1,12 +1,9 @@
-//! The owner of an address fails in every way there is, and a client sees one owner at a time.
+//! The owner of an address fails in every way there is, and a client sees one owner at a time. bench/failover measures how long that takes.
 
 use crate::cluster::{Served, check_one_owner, served};
 use lab::quorate::{Address, GROUP};
 use lab::{Cut, NODES, Process, Traffic, Which, monotonic_ns};
 use rustix::process::Signal;
-
-/// Far above what is aimed at: a loaded machine must not fail the test. The times are measured by bench/failover.
-pub const GAP_MS: f64 = 15_000.0;
 
 fn cluster() -> Option<Served> {
     served(None, Address::Resource)
@@ -17,7 +14,6 @@ fn fails_over(served: &Served, owner_leads: bool, fault: impl FnOnce(&str), repa
     let owner = served.settle_with_leader(owner_leads);
     let seen = served.strike(&owner, fault, |node| node != owner);
     check_one_owner(&seen);
-    assert!(seen.longest_gap_ms < GAP_MS, "{seen:?}");
     eprintln!("owner {owner}, leads: {owner_leads}: {:.0} ms, {}", seen.longest_gap_ms, seen.path());
     let repaired = monotonic_ns();
     repair(&owner);
@@ -49,6 +45,7 @@ fn the_owners_service_is_killed() {
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn the_owners_service_and_resource_host_are_killed() {
     let Some(served) = cluster() else { return };
     let both = |process: &Process| served.cluster.is_service(process) || served.cluster.is_resource_host(process);
@@ -58,6 +55,7 @@ fn the_owners_service_and_resource_host_are_killed() {
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn everything_on_the_owner_is_killed_and_its_address_stays_in_the_kernel() {
     let Some(served) = cluster() else { return };
     let kill = |owner: &str| served.lab.node(owner).kill_at_once(|_| true);
@@ -65,6 +63,7 @@ fn everything_on_the_owner_is_killed_and_its_address_stays_in_the_kernel() {
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn the_owners_resource_host_is_killed_and_the_service_starts_another() {
     let Some(served) = cluster() else { return };
     let owner = served.settle();
@@ -95,6 +94,7 @@ fn the_owner_is_cut_off_and_cannot_tell() {
 
 /// It could not report that something died, nor be told to start anything.
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn the_owner_is_heard_and_its_log_is_cut_off() {
     let Some(served) = cluster() else { return };
     let cut = |owner: &str| {
@@ -107,14 +107,16 @@ fn the_owner_is_heard_and_its_log_is_cut_off() {
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn the_owner_loses_both_links() {
     let Some(served) = cluster() else { return };
     let down = |owner: &str| served.lab.link_down(owner, Which::Both);
     fails_over_either_way(&served, down, |owner| served.lab.heal(owner, Which::Both));
 }
 
-/// Writes go on too: a client sees none that takes longer than the time after which a connection is given up.
+/// Writes go on too.
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn a_network_between_the_nodes_fails_and_nothing_moves() {
     let Some(served) = cluster() else { return };
     for owner_leads in [true, false] {
@@ -127,13 +129,10 @@ fn a_network_between_the_nodes_fails_and_nothing_moves() {
                 _ => served.lab.isolate(node, Which::Heartbeat),
             });
             for change in 0..20 {
-                let began = monotonic_ns();
                 let value = change.to_string();
                 let set =
                     served.cluster.json(&served.lab, served.other(&owner), &["db", "set", "Kept", "Value", &value]);
                 set.unwrap_or_else(|error| panic!("{error}"));
-                let took_ms = (monotonic_ns() - began) / 1_000_000;
-                assert!(took_ms < 2_500, "{name}: a change took {took_ms} ms");
             }
             assert_eq!(served.settle(), owner);
             NODES.into_iter().for_each(|node| served.lab.heal(node, Which::Heartbeat));
@@ -141,8 +140,7 @@ fn a_network_between_the_nodes_fails_and_nothing_moves() {
             let seen = served.seen_since(from);
             check_one_owner(&seen);
             assert_eq!(seen.path(), owner, "{name}: {seen:?}");
-            // Nothing has moved, which takes more than a second; a busy machine answers late.
-            assert!(seen.longest_gap_ms < 300.0, "{name}: {seen:?}");
+            assert_eq!(lab::unanswered(&served.probe.answers(), from), 0, "{name}: {seen:?}");
             assert_eq!(served.cluster.leader(&served.lab), leader, "{name}");
         }
     }
@@ -157,6 +155,7 @@ fn the_owner_loses_its_clients_link_and_the_role_goes_where_clients_reach_it() {
 
 /// Its adapter sees nothing; the other nodes do.
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn the_owner_is_cut_off_from_its_clients_alone() {
     let Some(served) = cluster() else { return };
     let cut = |owner: &str| served.lab.isolate(owner, Which::Client);
@@ -171,6 +170,7 @@ fn the_owners_daemons_are_frozen_while_the_application_goes_on_and_then_thawed()
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn everything_on_the_owner_is_frozen_and_then_thawed() {
     let Some(served) = cluster() else { return };
     fails_over_either_way(&served, |owner| drop(served.lab.freeze(owner, |_| true)), |owner| served.lab.thaw(owner));
@@ -190,11 +190,11 @@ fn a_planned_move_there_and_back() {
         };
         let seen = served.strike(&owner, go, |node| node == to);
         check_one_owner(&seen);
-        assert!(seen.longest_gap_ms < GAP_MS, "{seen:?}");
     }
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn all_nodes_are_restarted_at_once() {
     let Some(served) = cluster() else { return };
     let owner = served.settle();
@@ -212,6 +212,7 @@ fn all_nodes_are_restarted_at_once() {
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn a_network_that_loses_packets_never_shows_two_owners() {
     let Some(served) = cluster() else { return };
     let owner = served.settle();

@@ -3,7 +3,6 @@
 use crate::cluster::{Served, check_one_owner, served};
 use lab::quorate::Address;
 use lab::{Process, monotonic_ns};
-use std::collections::BTreeSet;
 
 /// Hand-overs in a row. More: `QUORATE_HAND_OVERS=100`.
 const TIMES: u32 = 10;
@@ -25,15 +24,6 @@ fn hosted(served: &Served, node: &str) -> Vec<u32> {
         .collect()
 }
 
-/// How many requests the client has made since then, and how many of them were never answered.
-fn missed(served: &Served, from_ns: u64) -> (u64, u64) {
-    let answers = served.probe.answers();
-    let of_client = |answer: &&lab::Answer| answer.stream == lab::Stream::Client && answer.sent_ns >= from_ns;
-    let answered: BTreeSet<u64> = answers.iter().filter(of_client).map(|answer| answer.sequence).collect();
-    let (first, last) = (answered.first().copied().unwrap_or(0), answered.last().copied().unwrap_or(0));
-    (last - first + 1, last - first + 1 - answered.len() as u64)
-}
-
 fn hand_over(served: &Served, node: &str) {
     served.cluster.json(&served.lab, node, &["node", "hand-over"]).unwrap_or_else(|error| panic!("{error}"));
 }
@@ -53,14 +43,15 @@ fn the_owner_of_an_address_hands_over_under_a_client_that_misses_nothing() {
     let seen = served.seen_since(from);
     check_one_owner(&seen);
     assert_eq!(seen.path(), owner, "one owner, all the time: {seen:?}");
-    let (asked, missed) = missed(&served, from);
-    eprintln!("{} hand-overs: longest gap {:.0} ms, {missed} of {asked} answers missed", times(), seen.longest_gap_ms);
-    assert_eq!(missed, 0, "of {asked} answers, each to a request of its own");
+    let missed = lab::unanswered(&served.probe.answers(), from);
+    eprintln!("{} hand-overs: longest gap {:.0} ms, {missed} answers missed", times(), seen.longest_gap_ms);
+    assert_eq!(missed, 0, "{seen:?}");
     assert!(before.iter().all(|pid| hosted(&served, &owner).contains(pid)), "what the host runs is the same");
     assert_eq!(served.settle(), owner);
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn a_node_that_dies_right_after_it_handed_over_is_taken_over_from() {
     let Some(served) = served(None, Address::Resource) else { return };
     let owner = served.settle();

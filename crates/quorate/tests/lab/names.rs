@@ -1,5 +1,5 @@
 //! A role that is found by its name, at an address from DHCP, by a load balancer too: with BIND and dnsmasq on the client's machine. Needs Debian's
-//! packages: `packaging/test-names` installs them and runs this.
+//! packages: `./check full ignored` installs them and runs this.
 
 use crate::cluster::DEADLINE;
 use lab::quorate::{Cluster, GROUP};
@@ -79,7 +79,7 @@ fn answering(lab: &Lab) -> Vec<&'static str> {
 }
 
 #[test]
-#[ignore = "needs Debian's packages: packaging/test-names"]
+#[ignore = "needs Debian's packages: ./check full ignored"]
 fn a_role_is_found_by_its_name_at_an_address_from_dhcp() {
     let lab = Lab::new().unwrap_or_else(|error| panic!("{error}"));
     let key = lab.folder().join("quorate.key");

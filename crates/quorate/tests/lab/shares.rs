@@ -1,5 +1,5 @@
 //! A file server of real Samba in three machines that share its folders: a client copies a file of 100 MB while the server moves, and while its
-//! node dies. Needs Debian's packages: `packaging/test-shares` installs them and runs this.
+//! node dies. Needs Debian's packages: `./check full ignored` installs them and runs this.
 
 use crate::cluster::DEADLINE;
 use lab::quorate::{Cluster, GROUP};
@@ -64,7 +64,7 @@ fn moves_and_outlives_its_node(lab: &Lab, cluster: &Cluster, copied: &AtomicUsiz
 }
 
 #[test]
-#[ignore = "needs Debian's packages: packaging/test-shares"]
+#[ignore = "needs Debian's packages: ./check full ignored"]
 fn a_file_of_100_mb_comes_through_a_failover() {
     let lab = Lab::new().unwrap_or_else(|error| panic!("{error}"));
     let cluster =

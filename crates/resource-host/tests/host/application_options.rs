@@ -38,7 +38,7 @@ async fn an_application_runs_as_its_user_and_within_its_limits() {
     let as_daemon = line(1, tells, &[("User", text("daemon")), nofile]);
     if !is_root() {
         assert!(failure(&mut host, as_daemon).await.contains("the service does not run as root"));
-        return;
+        return lab::skip("run it as root to start programs as other users");
     }
     host.bring_online(as_daemon).await;
     for expected in ["i am 1 1 of 1", "home /usr/sbin daemon", "in /usr/sbin", "limits 100 200", "to errors"] {
@@ -164,14 +164,14 @@ async fn the_network_name_of_its_group_is_the_name_of_its_machine() {
     let mut host = Host::start(&node).await;
     let names = NetworkNames { name: "SHOP".into(), host: "shop".into(), domain: "example.org".into() };
     let tells = format!(
-        "echo $$ >{}; echo on $(uname -n) $COMPUTERNAME $_CLUSTER_NETWORK_FQDN_; exec sleep 1000",
+        "echo $$ >{}; echo named $(uname -n) $COMPUTERNAME $_CLUSTER_NETWORK_FQDN_; exec sleep 1000",
         node.file("pid").display()
     );
     let start = line(1, &tells, &[("UseNetworkName", Value::Dword(1))]);
     host.bring_online(Start { network_names: Some(names), ..start.clone() }).await;
     let own = rustix::system::uname().nodename().to_string_lossy().into_owned();
     let seen = if is_root() { "shop" } else { &own };
-    assert_eq!(host.line("on ").await.1, format!("on {seen} SHOP shop.example.org"));
+    assert_eq!(host.line("named ").await.1, format!("named {seen} SHOP shop.example.org"));
     assert_eq!(rustix::system::uname().nodename().to_string_lossy(), own, "the machine keeps its name");
     let pid = node.number("pid");
     host.ask_stop(1, 1).await;

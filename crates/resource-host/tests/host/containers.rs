@@ -1,6 +1,6 @@
 //! Containers, of a stand-in for podman (`container-engine.sh`): what runs in them is no child of the host, and ends with the lease all the same.
 
-use crate::support::{Host, Node, eventually, runs, signal, start, status, text};
+use crate::support::{Host, Node, cgroups_or_skip, eventually, runs, signal, start, status, text};
 use host_proto::host::Start;
 use model::Value;
 use rustix::process::{Pid, Signal, kill_process_group};
@@ -30,12 +30,13 @@ impl Drop for Engine {
     }
 }
 
-async fn host(node: &Node) -> (Engine, Host) {
+async fn host(node: &Node) -> Option<(Engine, Host)> {
+    cgroups_or_skip()?;
     let engine = Engine::start(node);
     let path = format!("{}:{}", node.file("engine").display(), std::env::var("PATH").unwrap());
     let host = Host::start_with(node, "PATH", &path).await;
     host.lease_ms(3_600_000);
-    (engine, host)
+    Some((engine, host))
 }
 
 fn container(node: &Node, attempt: u64, command: &str) -> Start {
@@ -51,7 +52,7 @@ const STUBBORN: &str = "trap \"\" TERM; echo $$ > $D/pid; while :; do sleep 0.01
 #[tokio::test(flavor = "current_thread")]
 async fn a_container_comes_online_and_goes_offline() {
     let node = Node::new();
-    let (_engine, mut host) = host(&node).await;
+    let Some((_engine, mut host)) = host(&node).await else { return };
     host.ask_start(container(&node, 1, "trap \"exit 0\" TERM; echo $$ > $D/pid; while :; do sleep 0.01; done")).await;
     let report = host.report(1).await;
     assert_eq!(status(&report), "online", "{report:?}");
@@ -69,7 +70,7 @@ async fn a_container_comes_online_and_goes_offline() {
 #[tokio::test(flavor = "current_thread")]
 async fn the_reason_for_which_a_container_failed_is_told() {
     let node = Node::new();
-    let (_engine, mut host) = host(&node).await;
+    let Some((_engine, mut host)) = host(&node).await else { return };
     let missing = start(2, 1, "Container", &[("Image", text("missing"))]);
     host.ask_start(missing).await;
     let mut report = host.report(2).await;
@@ -90,7 +91,7 @@ async fn the_reason_for_which_a_container_failed_is_told() {
 #[tokio::test(flavor = "current_thread")]
 async fn a_container_that_does_not_end_is_killed_which_is_told() {
     let node = Node::new();
-    let (_engine, mut host) = host(&node).await;
+    let Some((_engine, mut host)) = host(&node).await else { return };
     let mut start = container(&node, 1, STUBBORN);
     start = crate::support::with_property(start, "TerminateDelay", Value::Dword(100));
     host.bring_online(start).await;
@@ -110,11 +111,11 @@ async fn a_container_that_does_not_end_is_killed_which_is_told() {
 async fn the_guard_ends_a_container_when_the_host_cannot() {
     for frozen in [false, true] {
         let node = Node::new();
-        let (_engine, mut host) = host(&node).await;
+        let Some((_engine, mut host)) = host(&node).await else { return };
         host.bring_online(container(&node, 1, STUBBORN)).await;
         let pid = node.number("pid");
         if frozen {
-            let until = resource_host::boot_now().plus_ms(500);
+            let until = resource_host::boot_now().plus_ms(2_000);
             host.cut_lease(until).await;
             signal(host.pid(), Signal::STOP);
             eventually("the container is gone", || !runs(pid));

@@ -5,12 +5,7 @@ case $(basename "$0") in
     smbd)
         echo $$ >"$S/pid.new"
         mv "$S/pid.new" "$S/pid"
-        exec python3 -c '
-import socket
-server = socket.create_server(("127.0.0.1", 445))
-while True:
-    server.accept()[0].close()
-'
+        exec "$S/lab" listen 127.0.0.1:445
         ;;
     smbcontrol)
         shift

@@ -84,7 +84,7 @@ async fn only_what_needs_a_mount_that_hangs_waits_for_it() {
     let node = Node::new();
     let hanging = match Hanging::mount(&node.file("mount")) {
         Ok(hanging) => hanging,
-        Err(error) => return eprintln!("skipped: no file system can be mounted: {error}"),
+        Err(error) => return lab::skip(format!("run it as root to mount a FUSE file system ({error})")),
     };
     let mut host = host_with_qemu(&node).await;
     let path = hanging.folder.join("data").display().to_string();

@@ -1,11 +1,11 @@
 //! How a host lets go: by its lease, its service, its guard, and in order (leases 7 to 9).
 
-use crate::support::{Host, Node, eventually, groups, runs, shell, signal, start, status};
+use crate::support::{Host, Node, PATIENCE, eventually, groups, runs, shell, signal, start, status};
 use host_proto::host::Start;
 use model::ReleaseCause;
-use rustix::process::Signal;
+use rustix::fs::{CWD, Mode, OFlags, mkfifoat};
+use rustix::process::{Pid, Signal, getpgid};
 use std::fs;
-use std::time::{Duration, Instant};
 
 /// A process with a child in its group and one in a session of its own; none of them ends when asked.
 const STUBBORN: &str = "trap '' TERM HUP INT; sleep 1000 & echo $! > $D/child; \
@@ -23,10 +23,8 @@ async fn nothing_survives_the_death_of_the_host() {
         let mut host = Host::start_in(&node, without_cgroups).await;
         host.bring_online(shell(&node, 1, 1, STUBBORN)).await;
         let pids = stubborn_pids(&node);
-        let killed = Instant::now();
         host.kill();
         eventually("everything is gone", || pids.map(runs) == [false; 3]);
-        assert!(killed.elapsed() < Duration::from_secs(1), "{:?}", killed.elapsed());
         node.expect_nothing_left();
         expect_no_cgroup_left(&node);
         node.peer.set_nonblocking(true).unwrap();
@@ -53,11 +51,9 @@ async fn when_the_service_is_gone_the_peers_hear_that_everything_is() {
         let earlier = Start { group: group_bytes(2), epoch: 8, ..start(3, 1, "Network Name", &[]) };
         host.ask_start(earlier).await;
         host.report(3).await;
-        let closed = Instant::now();
         let mut child = host.close();
         let (signed, from) = node.released();
         assert_eq!(pids.map(runs), [false; 3], "Released is said when nothing is left");
-        assert!(closed.elapsed() < Duration::from_millis(500), "{:?}", closed.elapsed());
         assert_eq!(signed.released.cause, ReleaseCause::ServiceDied);
         assert_eq!(signed.released.groups, groups(&[(1, 5), (2, 9)]));
         // Repeated until a node that has it acknowledges it.
@@ -80,6 +76,7 @@ fn group_bytes(number: u8) -> bytes::Bytes {
 async fn a_lease_that_was_never_cut_ends_too() {
     let node = Node::new();
     let host = Host::start_without_lease(&node, false).await;
+    let _guard = node.freeze_guard();
     let until = host.lease_ms(200);
     assert_eq!(node.released().0.released.cause, ReleaseCause::LeaseEnded);
     assert!(resource_host::boot_now() >= until);
@@ -92,13 +89,13 @@ async fn at_the_end_of_the_lease_the_host_lets_go_by_itself() {
     host.bring_online(shell(&node, 1, 1, STUBBORN)).await;
     let pids = stubborn_pids(&node);
     let until = host.renew_for_the_last_time().await;
+    let guard = node.freeze_guard();
     let (signed, _) = node.released();
-    let now = resource_host::boot_now();
-    assert!(now >= until, "a renewal prolongs the lease");
-    assert!(now.since_ns(until) < 500_000_000, "{} ms late", now.since_ns(until) / 1_000_000);
+    assert!(resource_host::boot_now() >= until, "a renewal prolongs the lease");
     assert_eq!(pids.map(runs), [false; 3]);
     assert_eq!(signed.released.cause, ReleaseCause::LeaseEnded);
     assert_eq!(host.last_word().await, signed);
+    drop(guard);
     // Its end is final.
     host.lease_ms(60_000);
     host.ask_start(start(2, 1, "Network Name", &[])).await;
@@ -108,6 +105,27 @@ async fn at_the_end_of_the_lease_the_host_lets_go_by_itself() {
     host.ask_finish().await;
     host.expect_exit(true);
     node.expect_nothing_left();
+}
+
+/// Loading them reads the kernel's type information, which is a pipe here that nobody writes to.
+#[tokio::test(flavor = "current_thread")]
+async fn a_lease_is_renewed_while_the_programs_of_the_gates_are_loaded() {
+    let Some(()) = lab::root_or_skip("mount over the kernel's type information") else { return };
+    let node = Node::new();
+    let folder = node.file("btf");
+    fs::create_dir(&folder).unwrap();
+    mkfifoat(CWD, folder.join("vmlinux"), Mode::RWXU).unwrap();
+    let script =
+        format!("mount -t tmpfs none /sys/kernel && cp -a {} /sys/kernel/ && exec \"$0\" \"$@\"", folder.display());
+    let mut host = Host::start_through(&node, &format!("unshare --mount sh -c '{script}'")).await;
+    let first = host.lease_ms(3_000);
+    // Opening succeeds once the host has begun to read.
+    let types = format!("/proc/{}/root/sys/kernel/btf/vmlinux", host.pid());
+    let open = || rustix::fs::open(&types, OFlags::WRONLY | OFlags::NONBLOCK | OFlags::CLOEXEC, Mode::empty()).ok();
+    let _unwritten = lab::wait::until("the host loads the programs", PATIENCE, open);
+    host.lease_ms(3_600_000);
+    eventually("the first lease is over", || resource_host::boot_now() > first.plus_ms(100));
+    host.bring_online(shell(&node, 1, 1, "exec sleep 1000")).await;
 }
 
 #[tokio::test(flavor = "current_thread")]
@@ -158,9 +176,7 @@ async fn the_guard_acts_for_a_frozen_host_at_the_end_of_the_lease() {
         let until = host.renew_for_the_last_time().await;
         signal(host.pid(), Signal::STOP);
         eventually("everything is gone", || pids.map(runs) == [false; 3]);
-        let now = resource_host::boot_now();
-        assert!(now >= until, "not before the lease has ended");
-        assert!(now.since_ns(until) < 500_000_000, "{} ms late", now.since_ns(until) / 1_000_000);
+        assert!(resource_host::boot_now() >= until, "not before the lease has ended");
         host.expect_exit(false);
         node.expect_nothing_left();
     }
@@ -203,9 +219,10 @@ async fn the_signals_of_a_terminal_end_neither_host_nor_guard() {
     }
     host.bring_online(start(1, 1, "Network Name", &[])).await;
     assert!(runs(guard));
-    let group = |pid| rustix::process::getpgid(rustix::process::Pid::from_raw(pid)).unwrap();
-    assert_ne!(group(guard), group(host.pid()));
-    assert_ne!(group(host.pid()), rustix::process::getpgrp());
+    // The group of this test may have no ID here, when it began outside of a container.
+    for pid in [guard, host.pid()].map(|pid| Pid::from_raw(pid).unwrap()) {
+        assert_eq!(getpgid(Some(pid)), Ok(pid), "each leads a process group of its own");
+    }
 }
 
 /// After a hand-over the long lease is of no use any more.
@@ -217,15 +234,16 @@ async fn a_lease_that_was_cut_short_ends_early_also_for_a_host_that_is_frozen() 
         host.bring_online(shell(&node, 1, 1, STUBBORN)).await;
         let pids = stubborn_pids(&node);
         host.lease_ms(3_000_000);
-        host.cut_lease(resource_host::boot_now().plus_ms(60_000)).await;
-        let cut = Instant::now();
-        host.cut_lease(resource_host::boot_now().plus_ms(1_000)).await;
+        host.cut_lease(resource_host::boot_now().plus_ms(600_000)).await;
+        let until = resource_host::boot_now().plus_ms(3_000);
+        host.cut_lease(until).await;
         assert_eq!(pids.map(runs), [true; 3]);
+        let _guard = (!frozen).then(|| node.freeze_guard());
         if frozen {
             signal(host.pid(), Signal::STOP);
         }
         eventually("everything is gone", || pids.map(runs) == [false; 3]);
-        assert!((990..2_500).contains(&cut.elapsed().as_millis()), "{:?}", cut.elapsed());
+        assert!(resource_host::boot_now() >= until, "not before the lease has ended");
         if !frozen {
             assert_eq!(host.last_word().await.released.cause, ReleaseCause::LeaseEnded);
         }

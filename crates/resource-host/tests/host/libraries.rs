@@ -75,9 +75,10 @@ async fn a_worker_reports_what_becomes_of_it() {
         let node = Node::new();
         let mut host = Host::start(&node).await;
         let does = [("Online", "works"), ("Offline", "works")];
-        // Far longer than a silence may be.
-        host.ask_start(Start { pending_timeout_ms: 400, ..lever(&node, version, 1, 1, &does) }).await;
-        for _ in 0..6 {
+        host.ask_start(Start { pending_timeout_ms: 2_000, ..lever(&node, version, 1, 1, &does) }).await;
+        // Longer than a silence may be.
+        let until = resource_host::boot_now().plus_ms(3_000);
+        while resource_host::boot_now() < until {
             assert_eq!(status(&host.report(1).await), "progress");
         }
         fs::write(node.file("go"), "").unwrap();
@@ -98,7 +99,7 @@ async fn a_worker_reports_what_becomes_of_it() {
 async fn who_is_silent_is_terminated_and_so_is_a_start_that_nobody_wants_any_more() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
-    host.ask_start(Start { pending_timeout_ms: 50, ..lever(&node, 1, 1, 1, &[("Online", "is silent")]) }).await;
+    host.ask_start(Start { pending_timeout_ms: 2_000, ..lever(&node, 1, 1, 1, &[("Online", "is silent")]) }).await;
     let (code, message) = failure(&mut host, 1).await;
     assert_eq!(code, 1460);
     assert!(message.contains("PendingTimeout"), "{message}");
@@ -173,7 +174,7 @@ async fn a_call_that_does_not_return_costs_its_process() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let hangs = lever(&node, 1, 1, 1, &[("IsAlive", "hangs")]);
-    host.bring_online(Start { is_alive_ms: 10, deadlock_timeout_ms: 300, ..hangs }).await;
+    host.bring_online(Start { is_alive_ms: 10, deadlock_timeout_ms: 2_000, ..hangs }).await;
     let report = host.report(1).await;
     assert_eq!((status(&report), report.code), ("failed", 5910), "{report:?}");
     assert!(report.message.contains("DeadlockTimeout"), "{report:?}");

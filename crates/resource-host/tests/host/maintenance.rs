@@ -66,7 +66,7 @@ async fn a_check_that_hangs_is_cut_off_and_ignored() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let body = "test $1 = is-alive && sleep 1000; exit 0";
-    host.bring_online(Start { is_alive_ms: 300, deadlock_timeout_ms: 300, ..script(&node, 1, 1, body) }).await;
+    host.bring_online(Start { is_alive_ms: 300, deadlock_timeout_ms: 2_000, ..script(&node, 1, 1, body) }).await;
     host.ask_maintain(1, 1, true).await;
     let report = host.report(1).await;
     assert_eq!(status(&report), "unhealthy");

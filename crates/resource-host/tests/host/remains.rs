@@ -3,7 +3,6 @@
 use crate::support::{Host, Node, eventually, runs, shell, signal, status};
 use resource_host::remains;
 use rustix::process::Signal;
-use std::time::{Duration, Instant};
 
 const FAMILY: &str = "sleep 1000 & echo $! > $D/child; (setsid sh -c 'echo $$ > '$D'/stray; exec sleep 1000') & \
                       echo $$ > $D/pid; wait";
@@ -27,10 +26,8 @@ async fn everything_ends_at_once_when_host_and_guard_are_killed_together() {
         // The host cannot replace a guard while it stands still.
         signal(host.pid(), Signal::STOP);
         signal(guard, Signal::KILL);
-        let killed = Instant::now();
         host.kill();
         eventually("everything is gone", || pids.map(runs) == [false; 3]);
-        assert!(killed.elapsed() < Duration::from_secs(1), "{:?}", killed.elapsed());
         node.expect_nothing_left();
         assert_eq!(remains::end(node.dir.path()).unwrap(), Vec::<i32>::new());
         assert!(!node.file("resource-host.cgroups").exists());

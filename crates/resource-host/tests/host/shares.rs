@@ -11,11 +11,12 @@ use std::net::TcpListener;
 /// `None` where this user may not listen at the port of SMB.
 async fn host(node: &Node) -> Option<Host> {
     if let Err(error) = TcpListener::bind("127.0.0.1:445") {
-        eprintln!("skipped: the port of SMB cannot be had: {error}");
+        lab::skip(format!("run it as root, while no other program listens at port 445 ({error})"));
         return None;
     }
     let folder = node.file("samba");
     fs::create_dir(&folder).unwrap();
+    std::os::unix::fs::symlink(lab::tool().unwrap(), folder.join("lab")).unwrap();
     for name in ["smbd", "smbcontrol"] {
         write_script(&folder.join(name), include_str!("file-server.sh"));
     }

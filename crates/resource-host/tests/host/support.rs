@@ -17,7 +17,7 @@ use std::fs;
 use std::net::{SocketAddr, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::process::Child;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tempfile::TempDir;
 use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
@@ -31,11 +31,14 @@ pub const NODE: NodeId = NodeId(2);
 /// Waits for a condition.
 #[track_caller]
 pub fn eventually(what: &str, mut condition: impl FnMut() -> bool) {
-    let begun = Instant::now();
-    while !condition() {
-        assert!(begun.elapsed() < PATIENCE, "gave up waiting: {what}");
-        std::thread::sleep(Duration::from_millis(2));
-    }
+    let met = lab::wait::within(PATIENCE, || condition().then_some(()));
+    assert!(met.is_some(), "gave up waiting: {what}");
+}
+
+/// `None` after a skip.
+pub fn cgroups_or_skip() -> Option<()> {
+    let skip = |error| lab::skip(format!("run it as root, on a machine with control groups of version 2 ({error})"));
+    resource_host::check_cgroups().map_err(skip).ok()
 }
 
 pub fn resource(number: u8) -> ResourceId {
@@ -133,6 +136,14 @@ impl Node {
         self.subreapers().into_iter().find(|pid| !children(*pid).is_empty()).unwrap()
     }
 
+    /// Stops the guard until the result is dropped. Meanwhile only the host can end anything, and it is not killed for being slow.
+    #[must_use]
+    pub fn freeze_guard(&self) -> Frozen {
+        let guard = self.guard();
+        signal(guard, Signal::STOP);
+        Frozen(guard)
+    }
+
     /// The one guard that runs.
     #[track_caller]
     pub fn guard(&self) -> i32 {
@@ -150,6 +161,15 @@ impl Drop for Node {
     /// A failed test must leave nothing behind either.
     fn drop(&mut self) {
         let _ = resource_host::remains::end(self.dir.path());
+    }
+}
+
+/// A process that is stopped until this is dropped.
+pub struct Frozen(i32);
+
+impl Drop for Frozen {
+    fn drop(&mut self) {
+        let _ = kill_process(Pid::from_raw(self.0).unwrap(), Signal::CONT);
     }
 }
 
@@ -238,6 +258,11 @@ pub fn start(number: u8, attempt: u64, type_name: &str, properties: &[(&str, Val
     }
 }
 
+/// No health check is due during a test, so only a notification can explain that a failure is noticed.
+pub fn without_health_checks(start: Start) -> Start {
+    Start { looks_alive_ms: 3_600_000, is_alive_ms: 3_600_000, ..start }
+}
+
 fn value_to_wire(value: &Value) -> proto::log::Value {
     use proto::log::value::Value as Wire;
     let value = match value {
@@ -292,7 +317,7 @@ pub struct Host {
 }
 
 impl Host {
-    /// A host that has said Ready and holds a lease that does not end.
+    /// A host that has said Ready and holds a lease of an hour: whatever ends during a test, the lease is not the cause.
     pub async fn start(node: &Node) -> Host {
         Host::start_in(node, false).await
     }
@@ -389,8 +414,8 @@ impl Host {
 
     /// Cuts the long lease, under which a start may take any time, and renews it once more. Answers when it ends.
     pub async fn renew_for_the_last_time(&mut self) -> BootTime {
-        self.cut_lease(resource_host::boot_now().plus_ms(1_000)).await;
-        let until = self.lease_ms(1_300);
+        self.cut_lease(resource_host::boot_now().plus_ms(3_000)).await;
+        let until = self.lease_ms(3_300);
         // This cuts nothing off, and is answered when the guard has the renewal too: a host that is frozen before does not pass it on.
         self.cut_lease(until).await;
         until

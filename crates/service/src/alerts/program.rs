@@ -119,8 +119,9 @@ mod tests {
 
     #[tokio::test]
     async fn what_goes_on_behind_it_is_not_waited_for() {
-        let begun = std::time::Instant::now();
-        assert_eq!(run("sleep 20 & exit 0", LONG).await, Ok(()));
-        assert!(begun.elapsed() < Duration::from_secs(10));
+        let folder = tempfile::tempdir().unwrap();
+        // The child outlives the call, whatever that takes: it ends with the folder.
+        let line = format!("while test -d '{}'; do sleep 0.1; done & exit 0", folder.path().display());
+        assert_eq!(run(&line, LONG).await, Ok(()));
     }
 }

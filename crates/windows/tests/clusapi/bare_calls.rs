@@ -40,16 +40,19 @@ fn check_invalid(what: &str, handle: isize, meant: impl Fn(&BareCall) -> bool) {
 
 #[test]
 fn a_null_handle_is_refused_by_every_function() {
+    let _objects = crate::bare_handles::lock_objects();
     check_invalid("null", 0, |call| !TAKES_NONE.contains(&call.name) && !NULL_IS_AN_ARGUMENT.contains(&call.name));
 }
 
 #[test]
 fn a_made_up_handle_is_refused_by_every_function() {
+    let _objects = crate::bare_handles::lock_objects();
     check_invalid("made up", 0x7777_7777, |_| true);
 }
 
 #[test]
 fn a_closed_handle_is_refused_by_every_function() {
+    let _objects = crate::bare_handles::lock_objects();
     let cluster = cluster();
     // SAFETY: the handle is open.
     assert!(unsafe { CloseCluster(cluster) }.as_bool());
@@ -58,6 +61,7 @@ fn a_closed_handle_is_refused_by_every_function() {
 
 #[test]
 fn a_handle_of_another_kind_is_refused_by_every_function() {
+    let _objects = crate::bare_handles::lock_objects();
     // SAFETY: the name is a text.
     let node = unsafe { OpenClusterNode(cluster(), w!("n1")) };
     check_invalid("a node", node.0, |call| call.kinds[0] != "HNODE");
@@ -79,6 +83,7 @@ fn is_control(call: &BareCall) -> bool {
 
 #[test]
 fn a_handle_that_may_only_read_changes_nothing() {
+    let _objects = crate::bare_handles::lock_objects();
     // They are refused at once for what they ask for, or need more than a text.
     let opens = [
         "Open",
@@ -108,6 +113,7 @@ fn a_handle_that_may_only_read_changes_nothing() {
 
 #[test]
 fn a_null_table_or_place_is_a_bad_argument() {
+    let _objects = crate::bare_handles::lock_objects();
     let calls: Vec<_> =
         documented("ERROR_BAD_ARGUMENTS").filter(|call| !LIST_IS_A_BUFFER.contains(&call.name)).collect();
     assert!(calls.len() > 10, "{}", calls.len());
@@ -128,6 +134,7 @@ const LOOK_ELSEWHERE_FIRST: &[&str] = &[
 
 #[test]
 fn an_object_that_was_deleted_is_not_available() {
+    let _objects = crate::bare_handles::lock_objects();
     let mut wrong = Vec::new();
     for (kind, error) in [("HGROUP", ERROR_GROUP_NOT_AVAILABLE), ("HRESOURCE", ERROR_RESOURCE_NOT_AVAILABLE)] {
         let name = model::Win32Code(error.0).name();
@@ -151,6 +158,7 @@ const ACT_ON_NODES: &[&str] = &["Pause", "Resume", "Evict", "Destroy"];
 
 #[test]
 fn nothing_in_the_place_of_everything_is_survived() {
+    let _objects = crate::bare_handles::lock_objects();
     for call in documented("ERROR_INVALID_PARAMETER") {
         if !ACT_ON_NODES.iter().any(|word| call.name.starts_with(word)) {
             code_of(call, &live, null(), 0);

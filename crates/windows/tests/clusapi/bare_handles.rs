@@ -173,3 +173,9 @@ pub fn gone(kind: &str) -> Option<isize> {
         _ => None,
     }
 }
+
+/// Held by each sweep: they share these objects, and some of them change what others read.
+pub fn lock_objects() -> std::sync::MutexGuard<'static, ()> {
+    static OBJECTS: std::sync::Mutex<()> = std::sync::Mutex::new(());
+    OBJECTS.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
+}

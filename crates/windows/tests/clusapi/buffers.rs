@@ -85,7 +85,8 @@ struct Asked(&'static WritingCall);
 
 #[test]
 fn every_text_is_written_into_what_it_fits_into() {
-    // There is no shared volume yet to have a name, and no disk to be mounted.
+    let _objects = crate::bare_handles::lock_objects();
+    // These need a shared volume or a disk: `c/shared_volume.c` and `searches.rs` have them.
     let others = ["ClusterPrepareSharedVolumeForBackup", "ResUtilFindDependentDiskResourceDriveLetter"];
     let calls: Vec<_> =
         WRITING_CALLS.iter().filter(|call| !others.iter().any(|other| call.name.starts_with(other))).collect();
@@ -97,6 +98,7 @@ fn every_text_is_written_into_what_it_fits_into() {
 /// What has an index says that nothing is there behind the last.
 #[test]
 fn every_enumeration_ends() {
+    let _objects = crate::bare_handles::lock_objects();
     let documented = |name: &str| {
         let mut lines = include_str!("../witnessed/documented.txt").lines();
         lines.any(|line| line.split(' ').next() == Some(name) && line.contains(" ERROR_NO_MORE_ITEMS"))

@@ -1,7 +1,7 @@
 //! Consoles in the style of Windows, in C and in C++: they are compiled as they are, and manage the cluster.
 
 use crate::fixture::*;
-use crate::services::programs::{libraries, more_arguments};
+use crate::services::programs::{libraries_for_windows, more_arguments};
 use crate::services::wait_until;
 use rustix::process::Signal;
 use std::fs::{File, read_to_string};
@@ -13,11 +13,8 @@ use windows::core::HSTRING;
 
 /// Builds a console with the headers of Windows, without a warning, and gives the folder that it is in.
 fn built(source: &str, compiler: &str, standard: &str) -> PathBuf {
-    let folder = libraries(source);
+    let folder = libraries_for_windows(source);
     let clusapi = Path::new(env!("CARGO_MANIFEST_DIR")).join("../clusapi");
-    let archive = folder.join("libclusapi-windows.a");
-    let made = Command::new(clusapi.join("windows/make-archive")).arg(archive).status().expect("it runs");
-    assert!(made.success());
     let mut build = Command::new(compiler);
     build.args([standard, "-Wall", "-Wextra", "-Werror", "-fshort-wchar", "-Wno-unknown-pragmas"]);
     build.args(["-Wno-cast-function-type", "-I"]);
@@ -154,9 +151,9 @@ fn an_installer_in_cpp_brings_a_type_and_takes_everything_away() {
 struct Agent(Child);
 
 impl Agent {
-    fn start(console: &Path, printed: &Path) -> Agent {
+    fn start(console: &Path, cluster: &Path, printed: &Path) -> Agent {
         let mut start = command(console);
-        start.arg(folder().to_string()).arg("50").stdout(File::create(printed).expect("a new file"));
+        start.arg(cluster).arg("50").stdout(File::create(printed).expect("a new file"));
         Agent(start.spawn().expect("it runs"))
     }
 
@@ -176,10 +173,12 @@ impl Drop for Agent {
 #[test]
 fn an_agent_in_cpp_prints_everything_until_it_is_told_to_stop() {
     let console = built("clwatch.cpp", "g++", "-std=c++17");
-    let group = group("Watched ß");
-    resource(group, "Watched Command");
+    // A cluster of its own: each report lists every object, and other tests make thousands.
+    let services = crate::services::found("clusapi-watched", 3);
+    services.text(1, &["group", "create", "Watched ß"]);
+    services.text(1, &["resource", "create", "Watched Command", "--group", "Watched ß", "--type", TYPE]);
     let file = console.join("printed.txt");
-    let agent = Agent::start(&console, &file);
+    let agent = Agent::start(&console, &services.dir, &file);
     let printed = || read_to_string(&file).expect("it is there");
     for line in [
         "Cluster     tested\tUp\t",
@@ -195,7 +194,7 @@ fn an_agent_in_cpp_prints_everything_until_it_is_told_to_stop() {
     let reports = printed().matches("--\n").count();
     wait_until("two more reports", || (printed().matches("--\n").count() > reports + 1).then_some(()));
 
-    let second = run(&console, &[]);
+    let second = command(&console).arg(&services.dir).output().expect("it runs");
     assert!(!second.status.success() && second.stderr == b"clwatch runs already.\n", "{second:?}");
     let stop = || command(&console).arg("/stop").output().expect("it runs");
     assert!(stop().status.success());
@@ -204,10 +203,9 @@ fn an_agent_in_cpp_prints_everything_until_it_is_told_to_stop() {
     let stopped = stop();
     assert!(!stopped.status.success() && stopped.stderr == b"clwatch does not run: 2\n", "{stopped:?}");
 
-    let agent = Agent::start(&console, &file);
+    let agent = Agent::start(&console, &services.dir, &file);
     wait_until("a report", || printed().contains("--\n").then_some(()));
     lab::kill(agent.0.id(), Signal::INT);
     agent.wait();
     assert!(printed().ends_with("clwatch has stopped.\n"), "{}", printed());
-    destroy(group);
 }

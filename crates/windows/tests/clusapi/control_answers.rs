@@ -313,7 +313,11 @@ fn the_cluster_answers_for_itself() {
     let nodes = CLUSCTL_CLUSTER_GET_NODES_IN_FD.number();
     assert_eq!(texts(&target.ask(nodes, &utf16("n2"))), ["n2"]);
     assert_eq!(target.tell(nodes, &utf16("nowhere")), ERROR_FILE_NOT_FOUND.0);
-    assert_eq!(target.ask(0x0940_2DDD, &[]), target.ask(CLUSCTL_CLUSTER_ENUM_AFFINITY_RULE_NAMES.number(), &[]));
+    // Other tests create rules meanwhile.
+    let rules = [0x0940_2DDD, CLUSCTL_CLUSTER_ENUM_AFFINITY_RULE_NAMES.number()];
+    crate::services::wait_until("both codes list the same rules", || {
+        (target.ask(rules[0], &[]) == target.ask(rules[1], &[])).then_some(())
+    });
 }
 
 #[test]

@@ -49,11 +49,12 @@ fn a_machine_that_is_no_node_finds_the_cluster_by_its_whole_name() {
 /// As it stands in the page.
 #[test]
 fn the_program_in_python_shows_the_groups() {
+    let Some(python) = lab::program_or_skip("python3") else { return };
     let page = include_str!("../../../../docs/python.md");
     let program = page.split("```python\n").nth(1).and_then(|rest| rest.split("```").next()).expect("a program");
     let libraries = libraries("python");
     group("Of Python ß");
-    let mut run = Command::new("python3");
+    let mut run = Command::new(python);
     run.env("LD_LIBRARY_PATH", &libraries).env("PYTHONIOENCODING", "utf-8");
     let output = run.args(["-c", program, &folder().to_string()]).output().expect("python3 is there");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));

@@ -167,6 +167,29 @@ fn the_properties_of_an_address_are_told() {
     }
 }
 
+#[test]
+fn the_drive_letter_of_a_disk_is_its_first_mount_point() {
+    let group = group("Lettered");
+    resource(group, "Lettered application");
+    let disk = ["resource", "create", "Lettered disk", "--group", "Lettered", "--type", "Physical Disk"];
+    quorate(&[&disk[..], &["MountPoints=/srv/lettered"]].concat());
+    // SAFETY: names are texts, and the buffer is as long as is said.
+    unsafe {
+        let cluster = cluster();
+        let [application, disk] =
+            [w!("Lettered application"), w!("Lettered disk")].map(|name| OpenClusterResource(cluster, name));
+        assert_eq!(AddClusterResourceDependency(application, disk), 0);
+        let mut letter = [7_u16; 14];
+        let mut ask = |mut length| {
+            let buffer = PWSTR(letter.as_mut_ptr());
+            (ResUtilFindDependentDiskResourceDriveLetter(cluster, application, buffer, &mut length), length)
+        };
+        assert_eq!([ask(13), ask(14)], [(ERROR_MORE_DATA.0, 14), (0, 14)]);
+        assert_eq!(String::from_utf16_lossy(&letter), "/srv/lettered\0");
+        assert_eq!(DestroyClusterGroup(group), 0);
+    }
+}
+
 /// The entries of an environment block.
 unsafe fn entries(block: *const c_void) -> Vec<String> {
     let (mut at, mut entries) = (block.cast::<u16>(), Vec::new());

@@ -60,6 +60,7 @@ unsafe extern "system" fn told(handle: isize, level: LOG_LEVEL, text: PCWSTR) {
 
 #[test]
 fn a_service_is_started_verified_and_stopped() {
+    let Some(_) = lab::program_or_skip("dbus-daemon") else { return };
     LazyLock::force(&SYSTEMD);
     define("plain");
     assert_eq!(is_active("plain"), ERROR_SERVICE_NOT_ACTIVE.0);
@@ -84,6 +85,7 @@ fn a_service_is_started_verified_and_stopped() {
 
 #[test]
 fn what_cannot_be_done_with_a_service_has_its_code() {
+    let Some(_) = lab::program_or_skip("dbus-daemon") else { return };
     LazyLock::force(&SYSTEMD);
     // SAFETY: names are texts or null, handles are open.
     unsafe {
@@ -110,6 +112,7 @@ fn what_cannot_be_done_with_a_service_has_its_code() {
 
 #[test]
 fn start_parameters_leave_the_start_to_the_caller() {
+    let Some(_) = lab::program_or_skip("dbus-daemon") else { return };
     LazyLock::force(&SYSTEMD);
     define("manual");
     SYSTEMD.enable("manual.service");
@@ -152,6 +155,7 @@ fn start_parameters_leave_the_start_to_the_caller() {
 
 #[test]
 fn a_service_sees_the_network_name_of_its_resource() {
+    let Some(_) = lab::program_or_skip("dbus-daemon") else { return };
     LazyLock::force(&SYSTEMD);
     let file = define("named");
     let group = group("Named Service");
@@ -187,6 +191,7 @@ fn a_service_sees_the_network_name_of_its_resource() {
 
 #[test]
 fn only_a_process_of_a_service_is_ended() {
+    let Some(_) = lab::program_or_skip("dbus-daemon") else { return };
     LazyLock::force(&SYSTEMD);
     let file = SYSTEMD.root().join("process");
     SYSTEMD.define("ended.service", &format!("sh -c 'echo $$ >{}; exec sleep 1000'", file.display()));

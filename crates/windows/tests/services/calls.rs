@@ -12,6 +12,10 @@ pub type Calls = BTreeMap<String, BTreeSet<u32>>;
 pub fn leave_at_the_end() {
     static ONCE: Once = Once::new();
     extern "C" fn leave() {
+        // After a skipped test the record would be incomplete.
+        if lab::skipped() > 0 {
+            return;
+        }
         let mut text = String::new();
         for (name, codes) in clusapi::witness::calls() {
             let codes: Vec<String> = codes.iter().map(u32::to_string).collect();
@@ -31,7 +35,7 @@ fn program() -> String {
     name.rsplit_once('-').map_or(name.clone(), |(name, _)| name.to_owned())
 }
 
-/// What a program left that the same run of cargo started; none when it did not run.
+/// What a program left that the same run of cargo started; none when it did not run, or skipped a test.
 pub fn left(program: &str) -> Option<Calls> {
     let mut calls = Calls::new();
     let text = std::fs::read_to_string(folder().join(program)).ok()?;
@@ -45,20 +49,9 @@ pub fn left(program: &str) -> Option<Calls> {
 
 /// Its own for each run of cargo, which is the parent of all test programs, so that nothing of an earlier run counts.
 fn folder() -> PathBuf {
-    let run = std::env::var(RUN).unwrap_or_else(|_| {
-        let parent = std::os::unix::process::parent_id();
-        let stat = std::fs::read_to_string(format!("/proc/{parent}/stat")).unwrap_or_default();
-        // proc(5): the 22nd field is when it started, and the second, in parentheses, may have blanks.
-        let started = stat.rsplit(')').next().and_then(|rest| rest.split_whitespace().nth(19)).unwrap_or_default();
-        format!("{parent}-{started}")
-    });
-    PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("calls").join(run)
-}
-
-/// Names the run for programs whose parent is another cargo.
-pub const RUN: &str = "QUORATE_TEST_RUN";
-
-/// The name of this run.
-pub fn run() -> String {
-    folder().file_name().expect("it has one").to_string_lossy().into_owned()
+    let parent = std::os::unix::process::parent_id();
+    let stat = std::fs::read_to_string(format!("/proc/{parent}/stat")).unwrap_or_default();
+    // proc(5): the 22nd field is when it started, and the second, in parentheses, may have blanks.
+    let started = stat.rsplit(')').next().and_then(|rest| rest.split_whitespace().nth(19)).unwrap_or_default();
+    PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("calls").join(format!("{parent}-{started}"))
 }

@@ -11,7 +11,6 @@ use lab::wait;
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::net::UnixListener;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::time::Duration;
 
 /// The longest that a test waits for something that has to happen.
@@ -19,10 +18,10 @@ pub const DEADLINE: Duration = Duration::from_secs(60);
 /// Names a folder with the programs, for tests that are built with what services are not to be slowed down by.
 const PROGRAMS: &str = "QUORATE_TEST_PROGRAMS";
 
-/// A new cluster of nodes n1, n2, ..., all of them up, in an empty folder of this name.
+/// A new cluster of nodes n1, n2, ..., all of them up and with long leases, in an empty folder of this name.
 pub fn found(name: &str, count: u32) -> Services {
     calls::leave_at_the_end();
-    Services::found(&program(), &new_folder(name), count)
+    Services::found(&program(), &new_folder(name), count).with_lease(lab::Lease::Long)
 }
 
 /// Services of so many machines that are no nodes yet, in an empty folder of this name.
@@ -45,7 +44,7 @@ pub fn wait_until<T>(what: &str, condition: impl FnMut() -> Option<T>) -> T {
 
 /// The program of the same build.
 pub fn program() -> PathBuf {
-    built("quorate", "quorate")
+    built("quorate")
 }
 
 /// A socket that only the administrator of the machine could connect to. It ends with what is returned.
@@ -68,21 +67,10 @@ pub fn as_ordinary_user<T: Send>(call: impl FnOnce() -> T + Send) -> T {
     std::thread::scope(|scope| scope.spawn(unprivileged).join().expect("no panic"))
 }
 
-/// A program of another package and of the same build, made when it is missing or old: this package has no binary that cargo would
-/// build for its tests.
-pub fn built(package: &str, program: &str) -> PathBuf {
-    let ready = std::env::var_os(PROGRAMS).map(|folder| PathBuf::from(folder).join(program));
-    if let Some(program) = ready.filter(|program| program.exists()) {
-        return program;
+/// A program of another package and of the same build.
+pub fn built(program: &str) -> PathBuf {
+    match std::env::var_os(PROGRAMS) {
+        Some(folder) => PathBuf::from(folder).join(program),
+        None => lab::built(program).unwrap_or_else(|error| panic!("{error}")),
     }
-    let test = std::env::current_exe().expect("a test is a program");
-    let profile = test.ancestors().nth(2).expect("a test is in the folder deps of a profile");
-    let mut build = Command::new(env!("CARGO"));
-    build.args(["build", "--quiet", "--package", package, "--bin", program, "--target-dir"]);
-    build.arg(profile.parent().expect("a profile is in a target folder"));
-    if profile.ends_with("release") {
-        build.arg("--release");
-    }
-    assert!(build.status().expect("cargo runs").success(), "{program} is not built");
-    profile.join(program)
 }

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::LazyLock;
 
 /// Has more arguments for the compilers, between blanks: what a library needs that is built for a tool.
 const ARGUMENTS: &str = "QUORATE_TEST_CFLAGS";
@@ -20,6 +21,20 @@ pub fn libraries(name: &str) -> PathBuf {
     for name in ["libclusapi.so.0", "libclusapi.so", "libresutils.so", "libntlanman.so"] {
         std::os::unix::fs::symlink(&library, folder.join(name)).expect("linked");
     }
+    folder
+}
+
+/// As [`libraries`], with `libclusapi-windows.a` too, which is compiled once.
+pub fn libraries_for_windows(name: &str) -> PathBuf {
+    const NAME: &str = "libclusapi-windows.a";
+    static ARCHIVE: LazyLock<Vec<u8>> = LazyLock::new(|| {
+        let archive = libraries(&format!("archive-{}", env!("CARGO_CRATE_NAME"))).join(NAME);
+        let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../clusapi/windows/make-archive");
+        assert!(Command::new(script).arg(&archive).status().expect("it runs").success());
+        std::fs::read(archive).expect("it was made")
+    });
+    let folder = libraries(name);
+    std::fs::write(folder.join(NAME), &*ARCHIVE).expect("the folder can be written");
     folder
 }
 

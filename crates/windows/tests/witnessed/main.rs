@@ -1,8 +1,7 @@
 //! Every function is called by a test against living services: with success, and for each error that it is documented to answer
 //! (`documented.txt`), apart from what `not_provoked.txt` names with its reason, which names nothing that is provoked.
 //!
-//! The other test programs of this package leave what they called. Cargo runs them before this one; those that it did not run, because
-//! this one alone was asked for, are run from here.
+//! The other test programs of this package leave what they called. Cargo runs them before this one.
 
 #![cfg(not(windows))]
 
@@ -14,39 +13,35 @@ use calls::Calls;
 use clusapi::table::AREAS;
 use model::Win32Code;
 use std::collections::{BTreeMap, BTreeSet};
-use std::process::Command;
 
 /// The test programs that call.
-const PROGRAMS: &[&str] = &["access", "backup", "clusapi", "eviction", "failures", "lifecycle", "local"];
+const PROGRAMS: &[&str] = &["backup", "clusapi", "clusters", "lifecycle", "local"];
 
-/// Functions whose only answer is an error: as WSFC's, or until there are disks and shared volumes.
-const ALWAYS_REFUSED: &[&str] = &[
-    "AddResourceToClusterSharedVolumes",
-    "ClusterSharedVolumeSetSnapshotState",
-    "ClusterPrepareSharedVolumeForBackup",
-    "ClusterClearBackupStateForSharedVolume",
-    "RemoveResourceFromClusterSharedVolumes",
-    "ResUtilFindDependentDiskResourceDriveLetter",
-    "SetClusterNetworkPriorityOrder",
-    "SetClusterServiceAccountPassword",
-];
+/// Functions that WSFC always refuses too.
+const ALWAYS_REFUSED: &[&str] = &["SetClusterNetworkPriorityOrder", "SetClusterServiceAccountPassword"];
+
+/// Calls the functions that need a real shared volume, in the emulated machine of `./check full volumes`.
+const WITH_SHARED_VOLUME: &str = include_str!("../c/shared_volume.c");
 
 #[test]
 fn every_function_is_called_by_a_test() {
-    let calls = all_calls();
-    let mut missing = Vec::new();
+    let Some(calls) = all_calls() else { return };
+    let mut wrong = Vec::new();
     for name in AREAS.iter().flat_map(|area| area.functions) {
-        let succeeded = calls.get(*name).is_some_and(|codes| codes.contains(&0));
-        if !succeeded && !ALWAYS_REFUSED.contains(name) {
-            missing.push(format!("{name} is never called with success"));
+        let succeeds_here = calls.get(*name).is_some_and(|codes| codes.contains(&0));
+        let succeeds_with_volume = WITH_SHARED_VOLUME.contains(&format!("EXPECT(0, {name}("));
+        match (succeeds_here || succeeds_with_volume, ALWAYS_REFUSED.contains(name)) {
+            (false, false) => wrong.push(format!("{name} is never called with success")),
+            (true, true) => wrong.push(format!("{name} succeeds, and needs no exemption")),
+            _ => {}
         }
     }
-    assert!(missing.is_empty(), "{}", missing.join("\n"));
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
 #[test]
 fn every_documented_error_is_provoked_by_a_test() {
-    let calls = all_calls();
+    let Some(calls) = all_calls() else { return };
     let (excused, depends) = (
         not_provoked(|heading| !heading.starts_with(SHOWN_WHERE)),
         not_provoked(|heading| heading.starts_with(SHOWN_WHERE)),
@@ -71,27 +66,17 @@ fn every_documented_error_is_provoked_by_a_test() {
     assert!(stale.is_empty(), "these are provoked and need no excuse:\n{}", stale.join("\n"));
 }
 
-fn all_calls() -> Calls {
-    static CALLS: std::sync::LazyLock<Calls> = std::sync::LazyLock::new(|| {
-        let mut all = Calls::new();
-        for program in PROGRAMS {
-            let left = calls::left(program).unwrap_or_else(|| {
-                run(program);
-                calls::left(program).expect("it leaves what it called")
-            });
-            for (function, codes) in left {
-                all.entry(function).or_default().extend(codes);
-            }
+/// `None` after a skip.
+fn all_calls() -> Option<Calls> {
+    let mut all = Calls::new();
+    for program in PROGRAMS {
+        let missing =
+            || format!("it needs every test of `{program}` to have run: cargo test --workspace, with nothing skipped");
+        for (function, codes) in lab::or_skip(calls::left(program).ok_or_else(|| lab::Skip(missing())))? {
+            all.entry(function).or_default().extend(codes);
         }
-        all
-    });
-    CALLS.clone()
-}
-
-fn run(program: &str) {
-    let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["test", "--quiet", "--package", "quorate-windows", "--test", program]).env(calls::RUN, calls::run());
-    assert!(cargo.status().expect("cargo runs").success(), "{program} failed");
+    }
+    Some(all)
 }
 
 /// By function.

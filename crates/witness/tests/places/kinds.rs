@@ -52,7 +52,7 @@ impl Kind {
     fn cloud(provider: Provider, program: &str) -> Option<Kind> {
         let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
         let folder = tempfile::tempdir().unwrap();
-        let mut command = Command::new(program);
+        let mut command = Command::new(lab::program_or_skip(program)?);
         match provider {
             Provider::S3 => command.args(["--host", "127.0.0.1", "--port", &port.to_string()]),
             Provider::Azure => command
@@ -60,17 +60,7 @@ impl Kind {
                 .args(["--skipApiVersionCheck", "--inMemoryPersistence", "--disableTelemetry"]),
         };
         let started = command.current_dir(folder.path()).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
-        let server = match started {
-            Ok(server) => server,
-            Err(error) => {
-                assert!(
-                    std::env::var_os("CI").is_none(),
-                    "CI leaves nothing out, and {program} does not start: {error}"
-                );
-                eprintln!("left out: {program} does not start: {error}");
-                return None;
-            }
-        };
+        let server = started.unwrap();
         let (account, endpoint) = match provider {
             Provider::S3 => ("key", format!("http://127.0.0.1:{port}")),
             Provider::Azure => (ACCOUNT, format!("http://127.0.0.1:{port}/{ACCOUNT}")),

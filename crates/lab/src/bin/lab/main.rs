@@ -6,6 +6,7 @@ mod disk;
 mod echo;
 mod hold;
 mod probe;
+mod qemu;
 mod spawn;
 mod wire;
 
@@ -18,6 +19,8 @@ lab spawn LOG PROGRAM [ARGUMENT..]                  starts a daemon and prints i
 lab keep PROGRAM [ARGUMENT..]                       runs a service, again each time it ends with status 75
 lab echo ADDRESS:PORT [ADDRESS:PORT..]              answers each request with `<request> <node> <epoch>`
 lab probe FILE INTERVAL_US ADDRESS:PORT..|ADDRESS.. asks or pings, and records the answers, until standard input ends
+lab listen ADDRESS:PORT                             accepts TCP connections and closes them
+lab qemu OPTION..                                   a fake QEMU, whose machine counts and migrates
 lab commits HOST                                    writes into a PostgreSQL server, and compares what it has kept";
 
 fn main() -> ExitCode {
@@ -31,6 +34,8 @@ fn main() -> ExitCode {
         ["spawn", log, program, ref arguments @ ..] => spawn::daemon(log, program, arguments),
         ["keep", program, ref arguments @ ..] => spawn::keep(program, arguments),
         ["echo", ref addresses @ ..] if !addresses.is_empty() => echo::run(addresses),
+        ["listen", address] => listen(address),
+        ["qemu", ref options @ ..] => qemu::run(options),
         ["commits", host] => commits::run(host),
         ["probe", file, interval_us, ref targets @ ..] if !targets.is_empty() => probe::run(file, interval_us, targets),
         _ => {
@@ -45,6 +50,10 @@ fn main() -> ExitCode {
             ExitCode::FAILURE
         }
     }
+}
+
+fn listen(address: &str) -> std::io::Result<()> {
+    std::net::TcpListener::bind(address)?.incoming().try_for_each(|connection| connection.map(drop))
 }
 
 /// Blocks until no process holds the other end of standard input.

@@ -12,7 +12,7 @@ const ELSEWHERE: [(&str, &str); 7] = [
     ("README.md", "crates/quorate/tests/cluster/readme.rs"),
     // Made of the definitions themselves.
     ("docs/commands.md", "crates/quorate/src/args/tests.rs"),
-    ("docs/properties.md", "crates/tidy/tests/properties.rs"),
+    ("docs/properties.md", "crates/tidy/tests/repository/properties.rs"),
     ("docs/disks.md", "packaging/test-disks"),
     ("docs/replication.md", "packaging/test-replication"),
     ("docs/two-machines.md", "packaging/test-guide"),
@@ -108,6 +108,7 @@ const DEV: &str = "quorate dev";
 const ENDS: [&str; 2] = ["quorate cluster shutdown --force", "quorate cluster destroy --force"];
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn the_commands_of_pages_with_examples_work() {
     let Some(machines) = Machines::start() else { return };
     let pages: Vec<Page> = typed_here().into_iter().filter(|page| !page.examples.is_empty()).collect();
@@ -124,6 +125,7 @@ fn the_commands_of_pages_with_examples_work() {
 }
 
 #[test]
+#[ignore = "slow: ./check full ignored"]
 fn the_commands_of_pages_without_examples_work() {
     let Some(machines) = Machines::start() else { return };
     machines.done(SLEEPERS);

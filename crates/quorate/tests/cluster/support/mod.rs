@@ -5,17 +5,17 @@ pub mod terminal;
 
 pub use lab::services::command;
 pub use lab::wait::until as wait_until;
-pub use lab::{Services, kill, processes_naming};
+pub use lab::{Lease, Services, kill, processes_naming};
 
 use serde_json::Value as Json;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::sync::{Arc, Mutex};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The longest that a test waits for something that has to happen.
-pub const DEADLINE: Duration = Duration::from_secs(30);
+pub const DEADLINE: Duration = Duration::from_secs(60);
 
 /// The program of this build.
 pub fn program() -> &'static Path {
@@ -26,9 +26,14 @@ pub fn quorate() -> Command {
     command(program())
 }
 
-/// A new cluster of nodes n1, n2, ..., all of them up.
+/// A new cluster of nodes n1, n2, ..., all of them up, with long leases.
 pub fn found(dir: &Path, count: u32) -> Services {
-    Services::found(program(), dir, count)
+    Services::found(program(), dir, count).with_lease(Lease::Long)
+}
+
+/// As [`found`], for a test that waits for a lease to expire.
+pub fn found_with_short_lease(dir: &Path, count: u32) -> Services {
+    Services::found(program(), dir, count).with_lease(Lease::Short)
 }
 
 /// Services of so many machines that are no nodes yet, without a cluster.
@@ -55,17 +60,26 @@ pub struct DevRun {
     child: Child,
     /// What it has printed so far.
     printed: Arc<Mutex<String>>,
-    pub started: Instant,
 }
 
 impl DevRun {
-    /// Starts it in the folder and waits until it is ready.
+    /// Starts it in the folder and waits until it is ready. A new cluster gets long leases.
     pub fn start(dir: &Path, more: &[&str]) -> DevRun {
         DevRun::start_with(dir, more, &[])
     }
 
+    /// As [`DevRun::start`], for a test that waits for a lease to expire.
+    pub fn start_with_short_lease(dir: &Path, more: &[&str]) -> DevRun {
+        DevRun::launch(dir, more, &[], Lease::Short)
+    }
+
     /// Its services, and what they run, have these variables too.
     pub fn start_with(dir: &Path, more: &[&str], variables: &[(&str, &Path)]) -> DevRun {
+        DevRun::launch(dir, more, variables, Lease::Long)
+    }
+
+    pub fn launch(dir: &Path, more: &[&str], variables: &[(&str, &Path)], lease: Lease) -> DevRun {
+        let is_new = !dir.join("cluster.json").exists();
         let mut dev = DevRun::spawn(dir, more, variables);
         wait_until("quorate dev is ready", DEADLINE, || {
             if let Some(status) = dev.child.try_wait().expect("it is our child") {
@@ -73,6 +87,9 @@ impl DevRun {
             }
             dev.printed().contains("Ctrl-C stops all nodes").then_some(())
         });
+        if is_new {
+            dev.json(&["cluster", "set", &lease.property()]);
+        }
         dev
     }
 
@@ -90,7 +107,7 @@ impl DevRun {
         let printed = Arc::new(Mutex::new(String::new()));
         collect(child.stdout.take().expect("piped"), &printed);
         collect(child.stderr.take().expect("piped"), &printed);
-        DevRun { dir: dir.to_owned(), child, printed, started: Instant::now() }
+        DevRun { dir: dir.to_owned(), child, printed }
     }
 
     pub fn printed(&self) -> String {
@@ -169,10 +186,7 @@ impl Drop for DevRun {
     fn drop(&mut self) {
         if self.child.try_wait().is_ok_and(|ended| ended.is_none()) {
             kill(self.child.id(), rustix::process::Signal::TERM);
-            let begun = Instant::now();
-            while begun.elapsed() < DEADLINE && self.child.try_wait().is_ok_and(|ended| ended.is_none()) {
-                std::thread::sleep(Duration::from_millis(10));
-            }
+            lab::wait::within(DEADLINE, || self.child.try_wait().transpose());
             let _ = self.child.kill();
             let _ = self.child.wait();
         }
@@ -208,8 +222,8 @@ pub fn page(url: &str) -> Option<String> {
     use std::io::{Read, Write};
     let address = url.strip_prefix("http://")?.strip_suffix('/')?;
     let address = address.parse().ok()?;
-    let mut stream = std::net::TcpStream::connect_timeout(&address, Duration::from_millis(200)).ok()?;
-    stream.set_read_timeout(Some(Duration::from_millis(500))).ok()?;
+    let mut stream = std::net::TcpStream::connect_timeout(&address, Duration::from_secs(5)).ok()?;
+    stream.set_read_timeout(Some(Duration::from_secs(5))).ok()?;
     stream.write_all(b"GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n").ok()?;
     let mut answer = String::new();
     stream.read_to_string(&mut answer).ok()?;

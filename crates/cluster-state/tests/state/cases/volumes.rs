@@ -1,0 +1,17 @@
+//! Shared volumes.
+
+use super::words::Words;
+use crate::world::World;
+use cluster_state::command::MemberCommand;
+use model::NodeId;
+
+/// `lacks-volumes [earlier-life] [DISK WHY ...]`: all shared volumes that the node does not have.
+pub(crate) fn lacks(world: &World, node: NodeId, words: &mut Words) -> Result<MemberCommand, String> {
+    let incarnation = world.life(node, words.take("earlier-life"));
+    let words = words.rest();
+    let missing = words.chunks(2).map(|pair| match pair {
+        [disk, why] => Ok((world.resource(disk)?, why.clone())),
+        _ => Err("a disk has a reason".to_owned()),
+    });
+    Ok(MemberCommand::MissingVolumes { node, incarnation, missing: missing.collect::<Result<_, String>>()? })
+}

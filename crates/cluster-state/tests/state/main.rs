@@ -1,0 +1,12 @@
+//! The state machine through its public interface: policy cases, random histories, and limits.
+
+mod cases;
+mod configuration;
+mod growth;
+mod invariants;
+mod limits;
+mod networks;
+mod properties;
+mod random;
+mod scale;
+mod world;

@@ -1,0 +1,6 @@
+//! The log on a real and on a simulated disk.
+
+mod contract;
+mod disk;
+mod lost;
+mod power;

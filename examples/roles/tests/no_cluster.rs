@@ -1,0 +1,10 @@
+//! The programs of this package where there is no cluster. `crates/windows/tests` runs `tour` against real ones.
+
+use std::process::Command;
+
+#[test]
+fn without_a_cluster_roles_fails_and_lists_nothing() {
+    let mut roles = Command::new(env!("CARGO_BIN_EXE_roles"));
+    let output = roles.env("QUORATE_CLUSTER", "/nowhere/quorate.sock").output().expect("it runs");
+    assert_eq!((output.status.code(), output.stdout.len()), (Some(1), 0), "{output:?}");
+}
