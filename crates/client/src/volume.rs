@@ -16,6 +16,8 @@ use tokio::time::{Instant, sleep};
 const NAME: &str = "Volume";
 /// A disk is unmounted or mounted, perhaps after a check of its file system.
 const CHANGE_LIMIT: Duration = Duration::from_secs(300);
+/// A node that can mount it has done so by then.
+const ATTACH_LIMIT: Duration = Duration::from_secs(10);
 /// Every node unmounts it, after 5 s whatever programs have open there.
 const DETACH_LIMIT: Duration = Duration::from_secs(30);
 const LOOK_AGAIN: Duration = Duration::from_millis(200);
@@ -40,6 +42,8 @@ impl Client {
     }
 
     /// Makes a shared volume of a disk that is online in Available Storage, and answers its name. `name`: `None` for the next `Volume1`.
+    ///
+    /// Ends when every node has mounted it, or after 10 s: [`Client::volume`] then says which node has not, and why.
     pub async fn share_disk(&self, disk: &str, name: Option<&str>) -> Result<String, Refusal> {
         let disk = self.resource(disk).await?;
         check_available(&disk, &self.group(&disk.group_id).await?, "shared")?;
@@ -61,6 +65,10 @@ impl Client {
             }),
         ];
         self.change_offline(&disk, steps).await?;
+        let deadline = Instant::now() + ATTACH_LIMIT;
+        while Instant::now() < deadline && self.volume(&disk.id).await?.nodes.iter().any(|node| node.state == 0) {
+            sleep(LOOK_AGAIN).await;
+        }
         Ok(name)
     }
 

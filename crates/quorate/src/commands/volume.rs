@@ -21,10 +21,15 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let name = name.as_deref();
             let share = async |disk: &str| Ok((client.share_disk(disk, name).await?, disk.to_owned()));
             let (name, disk) = disk::use_for(session, &disk, DiskPurpose::Volume { name }, share).await?;
-            let view = VolumeView::from(client.volume(&name).await?);
-            session
-                .output
-                .answer(&view, |_| format!("{} is a shared volume: every node has it at {}", disk, view.folder));
+            let volume = client.volume(&name).await?;
+            let unmounted = volume.nodes.iter().filter(|node| node.state == 0);
+            let unmounted: String =
+                unmounted.map(|node| format!("\n{} does not have it: {}", node.node, node.reason)).collect();
+            let view = VolumeView::from(volume);
+            session.output.answer(&view, |_| match unmounted.is_empty() {
+                true => format!("{disk} is a shared volume: every node has it at {}", view.folder),
+                false => format!("{disk} is a shared volume at {}{unmounted}", view.folder),
+            });
             Ok(())
         }
         Arguments::Remove { volume } => {
