@@ -3,6 +3,7 @@
 use crate::support::{DEADLINE, DevRun, kill, stderr, stdout, wait_until};
 use rustix::process::Signal;
 use serde_json::Value as Json;
+use std::time::{Duration, Instant};
 use unicode_width::UnicodeWidthStr;
 
 fn cluster() -> (tempfile::TempDir, DevRun) {
@@ -370,9 +371,9 @@ fn a_frozen_node_does_not_keep_commands_waiting() {
     let dev = DevRun::start_with_short_lease(dir.path(), &["--no-demo"]);
     let service = dev.service_pid("n1");
     kill(service, Signal::STOP);
-    // A command that waited until the connection is lost, after 10 s, would time out after 5 s, each time.
-    let nodes = wait_until("another node answers", DEADLINE, || {
-        dev.try_json(&["node", "list"]).filter(serde_json::Value::is_array)
+    let nodes = wait_until("a command ends sooner than the connection to n1 can be lost", DEADLINE, || {
+        let asked = Instant::now();
+        Some(dev.json(&["node", "list"])).filter(|_| asked.elapsed() < Duration::from_secs(8))
     });
     kill(service, Signal::CONT);
     assert_eq!(nodes.as_array().map(Vec::len), Some(3));
