@@ -31,6 +31,8 @@ fn disturb(cluster: &mut Cluster, ids: &[VoterId]) {
     let id = ids[cluster.random.below(ids.len() as u64) as usize];
     let other = ids[cluster.random.below(ids.len() as u64) as usize];
     let up = cluster.node(id).log.is_some();
+    // A founder without a log may have lost one, so it votes for nobody who has one. No majority may come to depend on it.
+    let founders_have_logs = ids[..3].iter().all(|id| cluster.node(*id).state.index > 1);
     match cluster.random.below(12) {
         0 if up => cluster.crash(id),
         0..=2 if !up => cluster.start(id),
@@ -41,7 +43,7 @@ fn disturb(cluster: &mut Cluster, ids: &[VoterId]) {
         7 if up => cluster.node(id).log().hasten_election(),
         8 if up => cluster.node(id).log().transfer_leader(other),
         9 if up => cluster.node(id).log().report_unreachable(other),
-        10 if up => {
+        10 if up && founders_have_logs => {
             let change = match cluster.random.below(3) {
                 0 => VoterChange::AddLearner(other),
                 // Nobody has a node vote that was never sent a log.
