@@ -1,6 +1,6 @@
 //! What an address is on its node: many of them, of both families, lost and refused.
 
-use crate::cluster::{DEADLINE, Served, check_one_owner, served};
+use crate::cluster::{DEADLINE, Served, check_one_owner, served, served_alone};
 use lab::quorate::{ADDRESS, Address, GROUP};
 use lab::{Lab, NODES, Probe, monotonic_ns, outage, wait};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -174,7 +174,7 @@ fn an_address_whose_start_was_cut_off_can_be_put_on_again() {
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn a_hundred_addresses_fail_over_with_their_node() {
-    let Some(served) = served(None, Address::Resource) else { return };
+    let Some(served) = served_alone(Address::Resource) else { return };
     let owner = served.settle();
     let addresses: Vec<SocketAddr> =
         (0..MANY).map(|number| (IpAddr::V4(Ipv4Addr::new(10, 77, 0, 101 + number)), PORT).into()).collect();

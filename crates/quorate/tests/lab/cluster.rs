@@ -16,20 +16,20 @@ const LABS_MAX: usize = 3;
 static LABS: Mutex<usize> = Mutex::new(0);
 static LAB_ENDED: Condvar = Condvar::new();
 
-/// The right to run a lab.
-struct Permit;
+/// The right to run a lab that counts as so many.
+struct Permit(usize);
 
 impl Permit {
-    fn acquire() -> Permit {
-        *LAB_ENDED.wait_while(LABS.lock().unwrap(), |labs| *labs == LABS_MAX).unwrap() += 1;
-        Permit
+    fn acquire(weight: usize) -> Permit {
+        *LAB_ENDED.wait_while(LABS.lock().unwrap(), |labs| *labs + weight > LABS_MAX).unwrap() += weight;
+        Permit(weight)
     }
 }
 
 impl Drop for Permit {
     fn drop(&mut self) {
-        *LABS.lock().unwrap() -= 1;
-        LAB_ENDED.notify_one();
+        *LABS.lock().unwrap() -= self.0;
+        LAB_ENDED.notify_all();
     }
 }
 
@@ -53,7 +53,20 @@ pub fn served_by(
     address: Address,
     prepare: impl FnOnce(&Lab, &Cluster) -> Result<(), Skip>,
 ) -> Option<Served> {
-    let permit = Permit::acquire();
+    start(Permit::acquire(1), nodes, address, prepare)
+}
+
+/// As [`served`], while no other lab runs: for a test whose probes take the whole machine.
+pub fn served_alone(address: Address) -> Option<Served> {
+    start(Permit::acquire(LABS_MAX), NODES.len(), address, |_, _| Ok(()))
+}
+
+fn start(
+    permit: Permit,
+    nodes: usize,
+    address: Address,
+    prepare: impl FnOnce(&Lab, &Cluster) -> Result<(), Skip>,
+) -> Option<Served> {
     let lab = Lab::with_nodes_or_skip(nodes)?;
     let cluster =
         Cluster::found(&lab, Path::new(env!("CARGO_BIN_EXE_quorate"))).unwrap_or_else(|error| panic!("{error}"));
