@@ -4,7 +4,7 @@ use crate::disk::{DISK, DiskPurpose};
 use crate::request::new_guid;
 use crate::{Client, GroupView, PropertyChange, PropertyScope, ResourceView};
 use model::{BackupMode, SET_BACKUP_MODE};
-use model::{GroupId, NodeId, Refusal, ResourceState, Win32Code, group_type, shell_word};
+use model::{GroupId, NodeId, Refusal, ResourceState, VolumeState, Win32Code, group_type, shell_word};
 use proto::answer::Reply;
 use proto::client::{ControlResourceRequest, Disk, Volume, VolumesReply, VolumesRequest};
 use proto::command::Command;
@@ -21,6 +21,10 @@ const ATTACH_LIMIT: Duration = Duration::from_secs(10);
 /// Every node unmounts it, after 5 s whatever programs have open there.
 const DETACH_LIMIT: Duration = Duration::from_secs(30);
 const LOOK_AGAIN: Duration = Duration::from_millis(200);
+
+fn is_on_all_nodes(volume: &Volume) -> bool {
+    volume.nodes.iter().all(|node| node.state != VolumeState::Unavailable.number().unsigned_abs())
+}
 
 impl Client {
     /// The shared volumes, and how each node has them. Answered without quorum.
@@ -65,8 +69,9 @@ impl Client {
             }),
         ];
         self.change_offline(&disk, steps).await?;
+        // The volume exists from here on, so a query that fails is only a reason to ask again.
         let deadline = Instant::now() + ATTACH_LIMIT;
-        while Instant::now() < deadline && self.volume(&disk.id).await?.nodes.iter().any(|node| node.state == 0) {
+        while Instant::now() < deadline && !self.volume(&disk.id).await.is_ok_and(|volume| is_on_all_nodes(&volume)) {
             sleep(LOOK_AGAIN).await;
         }
         Ok(name)

@@ -8,6 +8,7 @@ use crate::failure::Failure;
 use crate::render;
 use crate::view::VolumeView;
 use client::{DiskPurpose, Reply};
+use model::VolumeState;
 
 pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
     let client = &session.client;
@@ -22,7 +23,8 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let share = async |disk: &str| Ok((client.share_disk(disk, name).await?, disk.to_owned()));
             let (name, disk) = disk::use_for(session, &disk, DiskPurpose::Volume { name }, share).await?;
             let volume = client.volume(&name).await?;
-            let unmounted = volume.nodes.iter().filter(|node| node.state == 0);
+            let unavailable = VolumeState::Unavailable.number().unsigned_abs();
+            let unmounted = volume.nodes.iter().filter(|node| node.state == unavailable);
             let unmounted: String =
                 unmounted.map(|node| format!("\n{} does not have it: {}", node.node, node.reason)).collect();
             let view = VolumeView::from(volume);
