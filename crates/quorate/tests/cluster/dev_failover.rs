@@ -1,7 +1,7 @@
 //! A role survives the death of its node: real services, real processes, no root.
 
 use crate::support::recorder::{Life, check_one_at_a_time, lives, write_program};
-use crate::support::{DEADLINE, DevRun, kill, page_node, wait_until};
+use crate::support::{DEADLINE, DevRun, Lease, kill, page_node, wait_until};
 use rustix::process::Signal;
 use std::time::{Duration, Instant};
 
@@ -9,10 +9,12 @@ fn demo_url(dev: &DevRun) -> String {
     dev.json(&["group", "show", "Web"])["url"].as_str().expect("the demo has a url").to_owned()
 }
 
-/// Waits until the page comes from another node, and says how long that took.
+/// Waits until the page comes from another node, and says how long that took. It gives up before the old owner's long lease expires, so
+/// only the end of that node's service can explain the failover.
 fn answers_elsewhere(url: &str, old: &str) -> (String, Duration) {
     let begun = Instant::now();
-    let node = wait_until("the page is served by another node", DEADLINE, || page_node(url).filter(|node| node != old));
+    let deadline = Duration::from_millis(Lease::Long.ms() - Lease::Short.ms());
+    let node = wait_until("the page is served by another node", deadline, || page_node(url).filter(|node| node != old));
     (node, begun.elapsed())
 }
 
