@@ -194,11 +194,17 @@ struct ENUM_CONTEXT {
 static DWORD WINAPI ShowGroup(HCLUSTER hCluster, HGROUP hSelf, HGROUP hGroup, PVOID pvParameter)
 {
     ENUM_CONTEXT *pContext = reinterpret_cast<ENUM_CONTEXT *>(pvParameter);
-    const CProperties properties = pContext->pLibrary->Properties(hGroup).Read();
+    CProperties properties;
     BOOL fFirst = TRUE;
 
     UNREFERENCED_PARAMETER(hCluster);
     UNREFERENCED_PARAMETER(hSelf);
+    // No exception may leave a callback, and another program may have deleted the group meanwhile.
+    try {
+        properties = pContext->pLibrary->Properties(hGroup).Read();
+    } catch (const CWin32Error &error) {
+        return error.Code() == ERROR_GROUP_NOT_AVAILABLE ? ERROR_SUCCESS : error.Code();
+    }
     _tprintf(_T("%s  {"), pContext->nGroups++ > 0 ? _T(",\n") : _T(""));
     for (CProperties::const_iterator it = properties.begin(); it != properties.end(); ++it, fFirst = FALSE)
         _tprintf(_T("%s\"%s\": %s"), fFirst ? _T("") : _T(", "), it->first.c_str(), it->second.c_str());
