@@ -21,18 +21,14 @@ struct Machine {
 }
 
 impl Machine {
-    fn start(dir: &Path) -> Machine {
+    fn start(dir: &Path, lease: Lease) -> Machine {
         let bin = dir.join("bin");
         std::fs::create_dir(&bin).unwrap();
         let qemu = format!("#!/bin/sh\nexec '{}' qemu \"$@\"\n", lab::tool().unwrap().display());
         lab::write_script(&bin.join(format!("qemu-system-{}", std::env::consts::ARCH)), &qemu);
         let path = format!("{}:{}", bin.display(), std::env::var("PATH").unwrap_or_default());
-        let dev = DevRun::launch(
-            &dir.join("dev"),
-            &["--nodes", "3", "--no-demo"],
-            &[("PATH", Path::new(&path))],
-            Lease::Short,
-        );
+        let dev =
+            DevRun::launch(&dir.join("dev"), &["--nodes", "3", "--no-demo"], &[("PATH", Path::new(&path))], lease);
         let (image, log) = (dir.join("mail.img"), dir.join("serial"));
         std::fs::write(&image, [0; 512]).unwrap();
         let (image, options) = (image.display().to_string(), format!("Options=-serial file:{}", log.display()));
@@ -102,7 +98,7 @@ fn gaps_ms(signs: &[Sign]) -> Vec<u64> {
 #[test]
 fn a_virtual_machine_runs_on_while_its_group_moves() {
     let dir = tempfile::tempdir().unwrap();
-    let machine = Machine::start(dir.path());
+    let machine = Machine::start(dir.path(), Lease::Long);
     machine.runs();
     assert_eq!(machine.dev.json(&["group", "move", "Mail", "n2"])["owner"], "n2");
     machine.runs();
@@ -125,7 +121,7 @@ fn a_virtual_machine_runs_on_while_its_group_moves() {
 #[test]
 fn a_machine_whose_move_is_cancelled_or_impossible_is_safe() {
     let dir = tempfile::tempdir().unwrap();
-    let machine = Machine::start(dir.path());
+    let machine = Machine::start(dir.path(), Lease::Long);
     let begun = machine.runs();
     std::fs::write(machine.file("slow"), "").unwrap();
     machine.dev.json(&["--no-wait", "group", "move", "Mail", "n2"]);
@@ -149,8 +145,8 @@ fn a_machine_whose_move_is_cancelled_or_impossible_is_safe() {
 }
 
 /// A machine on n1 whose memory is being copied to n2, and what it said before.
-fn copied(dir: &Path) -> (Machine, Sign) {
-    let machine = Machine::start(dir);
+fn copied(dir: &Path, lease: Lease) -> (Machine, Sign) {
+    let machine = Machine::start(dir, lease);
     let begun = machine.runs();
     std::fs::write(machine.file("slow"), "").unwrap();
     machine.dev.json(&["--no-wait", "group", "move", "Mail", "n2"]);
@@ -163,7 +159,7 @@ fn copied(dir: &Path) -> (Machine, Sign) {
 fn a_machine_starts_afresh_and_never_runs_twice_when_its_node_is_lost_while_it_is_copied() {
     for how in [Signal::KILL, Signal::STOP] {
         let dir = tempfile::tempdir().unwrap();
-        let (machine, begun) = copied(dir.path());
+        let (machine, begun) = copied(dir.path(), Lease::Short);
         let (service, lost) = (machine.dev.service_pid("n1"), Instant::now());
         kill(service, how);
         let now = wait_until("it starts afresh", DEADLINE, || {
@@ -184,7 +180,7 @@ fn a_machine_starts_afresh_and_never_runs_twice_when_its_node_is_lost_while_it_i
 fn a_machine_runs_on_when_its_target_is_lost_while_it_is_copied() {
     for how in [Signal::KILL, Signal::STOP] {
         let dir = tempfile::tempdir().unwrap();
-        let (machine, _) = copied(dir.path());
+        let (machine, _) = copied(dir.path(), Lease::Short);
         let service = machine.dev.service_pid("n2");
         kill(service, how);
         std::fs::remove_file(machine.file("slow")).unwrap();
@@ -202,7 +198,7 @@ fn a_machine_runs_on_when_its_target_is_lost_while_it_is_copied() {
 #[test]
 fn a_machine_goes_to_its_target_while_both_services_are_replaced() {
     let dir = tempfile::tempdir().unwrap();
-    let (machine, _) = copied(dir.path());
+    let (machine, _) = copied(dir.path(), Lease::Long);
     for (node, copies) in [("node1", 2), ("node2", 3)] {
         let socket = machine.dev.dir.join(node).join("quorate.sock");
         let output = run(&["--cluster", &socket.display().to_string(), "node", "hand-over"]);
@@ -215,7 +211,7 @@ fn a_machine_goes_to_its_target_while_both_services_are_replaced() {
 #[test]
 fn a_copy_begins_anew_when_the_process_that_takes_it_ends() {
     let dir = tempfile::tempdir().unwrap();
-    let (machine, _) = copied(dir.path());
+    let (machine, _) = copied(dir.path(), Lease::Long);
     kill(machine.receiver(1), Signal::KILL);
     machine.receiver(2);
     machine.arrives();
