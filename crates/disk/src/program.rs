@@ -6,7 +6,7 @@ use crate::device::{Access, Device};
 use crate::obstacle::obstacle;
 use crate::reservation::{self, NotTaken, Refused, Taker};
 use crate::unmount::unmount_all;
-use crate::{Disk, Ended, Key, Machine, Order, Reserved, mounts, seen};
+use crate::{Disk, Ended, Key, Machine, Order, Reserved, mounts, seen, users};
 use model::BootTime;
 use rustix::io::Errno;
 use rustix::time::{ClockId, clock_gettime};
@@ -86,11 +86,16 @@ fn list(machine: &Machine) -> Done {
 fn open_alone(machine: &Machine, disk: &Disk) -> Result<Device, Stop> {
     Device::open(disk, Access::Exclusive).map_err(|error| match Errno::from_io_error(&error) {
         Some(Errno::BUSY) => {
-            let why = obstacle(machine, disk).unwrap_or_else(|| "a container or another program has it".to_owned());
-            Stop(Ended::InUse, format!("{} is in use on this node: {why}", disk.name))
+            Stop(Ended::InUse, format!("{} is in use on this node: {}", disk.name, holder(machine, disk)))
         }
         _ => Stop::failed(format!("{} cannot be opened: {error}", disk.name)),
     })
+}
+
+/// Why it cannot be opened exclusively.
+fn holder(machine: &Machine, disk: &Disk) -> String {
+    let elsewhere = || users::of_other_namespace(|device| disk.devices().any(|own| own == device));
+    obstacle(machine, disk).or_else(elsewhere).unwrap_or_else(|| "a container or another program has it".to_owned())
 }
 
 fn take(machine: &Machine, disk: &Disk, taker: Option<Taker>, until: BootTime) -> Done {
@@ -152,19 +157,16 @@ fn let_go(machine: &Machine, paths: &[String], reserved: Reserved, folders: &[St
         unmount_all(machine, paths, Path::new(folder)).map_err(|why| Stop(Ended::InUse, why))?;
     }
     for disk in paths.iter().filter_map(|name| machine.named(name)) {
-        match reserved {
-            // From here on nothing of this machine can write there, also not what is left in the namespace of a container. A disk that does not
-            // answer is taken by its next owner.
-            Reserved::Until(key) => {
-                drop(Device::open(&disk, Access::Shared).map(|mut device| reservation::release(&mut device, key)))
-            }
-            Reserved::Still => {}
-            Reserved::Never if becomes_free(&disk) => {}
-            Reserved::Never => {
-                let why =
-                    obstacle(machine, &disk).unwrap_or_else(|| "a container or another program has it".to_owned());
-                return Err(Stop(Ended::InUse, format!("{} is still in use on this node: {why}", disk.name)));
-            }
+        // A mount in a container outlives the unmount. It would write as soon as any later owner clears the reservation.
+        if !becomes_free(&disk) {
+            return Err(Stop(
+                Ended::InUse,
+                format!("{} is still in use on this node: {}", disk.name, holder(machine, &disk)),
+            ));
+        }
+        if let Reserved::Until(key) = reserved {
+            // A disk that does not answer is taken by its next owner.
+            drop(Device::open(&disk, Access::Shared).map(|mut device| reservation::release(&mut device, key)));
         }
     }
     Ok(())
@@ -175,7 +177,7 @@ fn becomes_free(disk: &Disk) -> bool {
     loop {
         match Device::open(disk, Access::Exclusive) {
             Err(error) if Errno::from_io_error(&error) == Some(Errno::BUSY) => {}
-            // One that cannot be opened cannot be written either.
+            // The kernel looks for a holder before it asks the driver, so after any other error there is none.
             _ => return true,
         }
         if begun.elapsed() > PARTING {

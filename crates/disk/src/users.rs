@@ -1,5 +1,6 @@
 //! Who keeps a file system from being unmounted.
 
+use crate::mounts;
 use std::fs;
 use std::path::Path;
 
@@ -8,10 +9,22 @@ const NAMED_MAX: usize = 3;
 
 /// Processes that have a file or their folder below `point`: `bash (4711), vim (4712)`. Empty when none is seen.
 pub fn of(point: &Path) -> String {
-    let pids = fs::read_dir("/proc").into_iter().flatten().flatten();
-    let pids = pids.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
-    let users: Vec<String> = pids.filter(|pid| uses(*pid, point)).take(NAMED_MAX).map(named).collect();
+    let users: Vec<String> = pids().filter(|pid| uses(*pid, point)).take(NAMED_MAX).map(named).collect();
     users.join(", ")
+}
+
+/// In words: a process whose mount namespace has one of the devices mounted.
+pub(crate) fn of_other_namespace(is_meant: impl Fn(&str) -> bool) -> Option<String> {
+    pids().find_map(|pid| {
+        let mounts = mounts::parse(&fs::read_to_string(format!("/proc/{pid}/mountinfo")).ok()?);
+        let mount = mounts.into_iter().find(|mount| mount.device().is_some_and(&is_meant))?;
+        Some(format!("the container or mount namespace of {} has it at {}", named(pid), mount.point.display()))
+    })
+}
+
+fn pids() -> impl Iterator<Item = u32> {
+    let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
+    entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok())
 }
 
 fn uses(pid: u32, point: &Path) -> bool {
