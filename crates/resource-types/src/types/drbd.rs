@@ -34,6 +34,8 @@ pub const DRBD_RESOURCE: &str = "DrbdResource";
 
 /// This program, which also is the command line.
 const OWN_PROGRAM: &str = "/proc/self/exe";
+/// It exists while the kernel has DRBD.
+const KERNEL_MODULE: &str = "/proc/drbd";
 /// What DRBD calls a copy that has every write.
 const UP_TO_DATE: &str = "UpToDate";
 /// The program of DRBD gives up after 2 minutes at the latest.
@@ -103,6 +105,28 @@ async fn drbdadm(context: &Context, words: &[&str]) -> Result<String, String> {
     done.map_err(|why| if said.borrow().is_empty() { why } else { said.borrow().clone() })
 }
 
+/// An error of `drbdadm` proves nothing: it also fails for a resource that runs, as when its file is being edited. Then the kernel is asked.
+async fn is_primary(context: &Context, resource: &str) -> Result<bool, String> {
+    match drbdadm(context, &["role", resource]).await {
+        Ok(role) if role.starts_with("Primary") => return Ok(true),
+        Ok(role) if role.starts_with("Secondary") => return Ok(false),
+        _ if matches!(std::fs::exists(KERNEL_MODULE), Ok(false)) => return Ok(false),
+        _ => {}
+    }
+    let lines = Rc::new(RefCell::new(Vec::new()));
+    let heard = Rc::clone(&lines);
+    let receive_line: LineReceiver = Rc::new(move |_, line| heard.borrow_mut().push(line.to_owned()));
+    run(context, "drbdsetup", &["events2", "--now", "all"], receive_line).await?;
+    is_listed_as_primary(&lines.take(), resource).ok_or_else(|| "the list of drbdsetup is incomplete".to_owned())
+}
+
+/// By the output of `drbdsetup events2 --now`; `None` when its last line is missing.
+fn is_listed_as_primary(lines: &[String], resource: &str) -> Option<bool> {
+    let own = format!("exists resource name:{resource} ");
+    let is_primary = lines.iter().any(|line| line.starts_with(&own) && !line.contains(" role:Secondary"));
+    lines.iter().any(|line| line.trim() == "exists -").then_some(is_primary)
+}
+
 /// What needs the cluster.
 async fn quorate_drbd(context: &Context, verb: &str, resource: &str) -> Result<(), Failure> {
     let socket = context.node.socket.to_string_lossy();
@@ -129,10 +153,9 @@ impl Drbd {
     async fn let_go(&self, context: &Context) -> Result<(), Failure> {
         let (resource, order) = read(context)?;
         context.disks().let_go(context, &order).await?;
-        match drbdadm(context, &["role", resource]).await {
-            Ok(role) if role.starts_with("Primary") => {}
-            // A node without the program or the resource has nothing to end.
-            _ => return Ok(()),
+        let unknown = |why| failed(format!("whether {resource} is still primary here is not known: {why}"));
+        if !is_primary(context, resource).await.map_err(unknown)? {
+            return Ok(());
         }
         if drbdadm(context, &["secondary", resource]).await.is_err() {
             // It looks at every device that was written to, and DRBD refuses while somebody has the device open.
@@ -244,6 +267,20 @@ mod tests {
         ] {
             assert_eq!(DrbdCopies::read(states), DrbdCopies { own: own.into(), are_equal }, "{states}");
         }
+    }
+
+    #[test]
+    fn only_a_complete_list_proves_that_a_resource_is_not_primary() {
+        let lines = [
+            "exists resource name:data role:Primary suspended:no",
+            "exists connection name:logs conn-name:peer connection:Connected role:Primary",
+            "exists resource name:logs role:Secondary suspended:no",
+            "exists -",
+        ];
+        let lines = lines.map(str::to_owned);
+        let found = ["data", "logs", "dat"].map(|resource| is_listed_as_primary(&lines, resource));
+        assert_eq!(found, [Some(true), Some(false), Some(false)]);
+        assert_eq!(is_listed_as_primary(&lines[..3], "logs"), None);
     }
 
     #[test]
