@@ -14,6 +14,7 @@ use crate::keeper::Keeper;
 use crate::lease::{Lease, Renewals};
 use crate::letting_go;
 use crate::libraries::{self, AttemptLibrary, LibraryHosts};
+use crate::maintenance::Maintenance;
 use crate::monitor::{Monitor, Order, Over};
 use crate::names::HostNames;
 use crate::outbox::Outbox;
@@ -152,7 +153,7 @@ struct Record {
     orders: mpsc::UnboundedSender<Order>,
     reporter: Rc<AttemptReporter>,
     over: Rc<Over>,
-    in_maintenance: Rc<Cell<bool>>,
+    maintenance: Rc<Maintenance>,
     all_nodes_are_members: Rc<Cell<bool>>,
     library: Rc<AttemptLibrary>,
     changed: Rc<Changed>,
@@ -445,7 +446,7 @@ impl Host {
         let (sender, orders) = mpsc::unbounded_channel();
         let over = Rc::new(Over::default());
         let library = Rc::new(AttemptLibrary::new(Rc::clone(&self.libraries)));
-        let (in_maintenance, all_nodes_are_members, changed) = (Rc::default(), Rc::default(), Rc::<Changed>::default());
+        let (maintenance, all_nodes_are_members, changed) = (Rc::default(), Rc::default(), Rc::<Changed>::default());
         let (controls, controls_asked) = Controls::of_type(&start.type_name);
         let checkpoints = Rc::new(Checkpoints::new(&std::mem::take(&mut start.checkpoints)));
         self.started += 1;
@@ -457,7 +458,7 @@ impl Host {
             orders: sender,
             reporter: Rc::clone(&reporter),
             over: Rc::clone(&over),
-            in_maintenance: Rc::clone(&in_maintenance),
+            maintenance: Rc::clone(&maintenance),
             all_nodes_are_members: Rc::clone(&all_nodes_are_members),
             library: Rc::clone(&library),
             changed: Rc::clone(&changed),
@@ -484,7 +485,7 @@ impl Host {
             library,
             reporter,
             orders,
-            in_maintenance,
+            maintenance,
             changed,
             controls_asked,
             checkpoints,
@@ -499,7 +500,7 @@ impl Host {
     /// Counts from the next result of a health check on.
     fn handle_maintain(&mut self, resource: ResourceId, attempt: Attempt, on: bool) {
         if let Some(record) = self.records.get(&resource).filter(|record| record.attempt == attempt) {
-            record.in_maintenance.set(on);
+            record.maintenance.set(on);
         }
     }
 

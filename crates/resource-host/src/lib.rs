@@ -37,6 +37,7 @@ mod lease;
 mod leased_address;
 mod letting_go;
 mod libraries;
+mod maintenance;
 mod monitor;
 mod names;
 mod outbox;

@@ -6,6 +6,7 @@ use crate::changed::{Changed, Properties};
 use crate::checkpoints::Checkpoints;
 use crate::controls::Asked;
 use crate::libraries::{AttemptLibrary, LibraryResource};
+use crate::maintenance::Maintenance;
 use crate::polling::{Unread, next_check};
 use crate::process::AttemptProcesses;
 use crate::receivers::Receiver;
@@ -69,8 +70,7 @@ pub(crate) struct Monitor {
     pub(crate) library: Rc<AttemptLibrary>,
     pub(crate) reporter: Rc<AttemptReporter>,
     pub(crate) orders: mpsc::UnboundedReceiver<Order>,
-    /// Health checks that fail do not end it.
-    pub(crate) in_maintenance: Rc<Cell<bool>>,
+    pub(crate) maintenance: Rc<Maintenance>,
     pub(crate) changed: Rc<Changed>,
     pub(crate) controls_asked: mpsc::UnboundedReceiver<Asked>,
     /// Files that move with the resource.
@@ -165,6 +165,7 @@ impl<'a> Entry<'a> {
 }
 
 enum Wake {
+    MaintenanceEnded,
     Order(Order),
     Failed(Failure),
     LooksAlive,
@@ -296,6 +297,8 @@ impl Monitor {
                         return Cut::Order(order);
                     }
                 }
+                // An administrator may have left it in any state, and the next check may be a minute away.
+                Wake::MaintenanceEnded => is_alive_at = is_alive_at.map(|_| Instant::now()),
                 Wake::LooksAlive => match self.check(resource_type, Entry::LooksAlive, looks_alive_at).await {
                     Ok(()) => {}
                     Err(Cut::Failed(_)) => is_alive_at = looks_alive_at,
@@ -376,7 +379,7 @@ impl Monitor {
     /// In maintenance mode a health check that failed or hung is told once, and no more before a good one; otherwise it counts.
     fn ignore(&self, cut: Cut, told: &mut bool) -> Option<Cut> {
         match cut {
-            Cut::Failed(failure) | Cut::TimedOut(failure) if self.in_maintenance.get() => {
+            Cut::Failed(failure) | Cut::TimedOut(failure) if self.maintenance.is_on() => {
                 if !std::mem::replace(told, true) {
                     self.reporter.report_unhealthy(&failure);
                 }
@@ -409,6 +412,7 @@ impl Monitor {
             failure = failure => Wake::Failed(failure),
             properties = self.changed.next() => Wake::Changed(properties),
             Some(asked) = self.controls_asked.recv() => Wake::Asked(asked),
+            () = self.maintenance.ended() => Wake::MaintenanceEnded,
             () = at(is_alive_at) => Wake::IsAlive,
             () = at(looks_alive_at) => Wake::LooksAlive,
         }

@@ -248,6 +248,10 @@ impl Process for HostedProcess {
         })
     }
 
+    fn is_gone(&self) -> bool {
+        self.run.is_gone()
+    }
+
     fn signal_group(&self, signal: Signal) {
         if !self.run.is_gone() {
             self.subreaper.signal(signal.number() as u8);

@@ -91,6 +91,8 @@ impl Terminations {
 
     /// Ends what an earlier host has left, however long it takes.
     pub(crate) async fn end_remains(self: Rc<Self>) {
+        // Other nodes may be waiting only as long as the earlier host had. What needs longer gets that afterwards.
+        self.end_noted(Start::release_limit, |_| false).await;
         let mut pause = PAUSE_MIN;
         while !self.end_noted(Start::call_limit, |_| false).await.is_empty() {
             tokio::time::sleep(pause).await;
@@ -128,7 +130,11 @@ impl Terminations {
     }
 
     /// Whether nothing is left of it.
-    async fn terminate(&self, start: Start, limit: Duration) -> bool {
+    async fn terminate(&self, mut start: Start, limit: Duration) -> bool {
+        // An OCF agent is told this time, and plans by it when it stops asking and kills.
+        if let Ok(ms) = u32::try_from(limit.as_millis()) {
+            start.deadlock_timeout_ms = ms;
+        }
         let (resource, name) = (start.resource, start.resource_name.clone());
         let Some(mut resource_type) = resource_types::implementation(&start.type_name).map(|known| (known.create)())
         else {

@@ -74,6 +74,9 @@ pub trait Process {
     /// How many processes are left that it has started, outside its group too. Those that are just ending get a moment.
     fn left_behind(&self) -> Call<'_, usize>;
 
+    /// It has ended, and so has every process that it has started.
+    fn is_gone(&self) -> bool;
+
     /// Signals every process of the group; nothing happens when there is none left.
     fn signal_group(&self, signal: Signal);
 

@@ -124,6 +124,37 @@ fn an_agent_is_a_resource_type_as_soon_as_it_is_used() {
 }
 
 #[test]
+fn a_service_that_was_restarted_by_hand_is_replaced() {
+    let machine = Machine::new();
+    let dev = machine.cluster("1");
+    done(&create(&dev, "ocf:mine:keeper", &[&folder_is(&machine.folder()), "TerminateTimeout=0"]));
+    dev.json(&["resource", "online", "kept"]);
+    let own = machine.pid();
+    // The agent's `monitor` finds a service at every moment.
+    let mut by_hand = std::process::Command::new("sleep").arg("1000").spawn().unwrap();
+    let new_file = machine.folder().join("pid.new");
+    fs::write(&new_file, by_hand.id().to_string()).unwrap();
+    fs::rename(new_file, machine.folder().join("pid")).unwrap();
+    kill(own, Signal::KILL);
+    wait_until("the cluster has stopped it", DEADLINE, || by_hand.try_wait().unwrap());
+    let events = dev.json(&["events", "--for", "kept"]).to_string();
+    assert!(events.contains("was started outside"), "{events}");
+}
+
+#[test]
+fn the_stop_of_a_node_that_lets_go_is_told_the_time_that_it_has() {
+    let machine = Machine::new();
+    let dev = machine.cluster("1");
+    done(&create(&dev, "ocf:mine:keeper", &[&folder_is(&machine.folder()), "TerminateTimeout=23000"]));
+    dev.json(&["resource", "online", "kept"]);
+    kill(dev.service_pid("n1"), Signal::KILL);
+    let stop = wait_until("it is stopped", DEADLINE, || {
+        machine.text("calls").lines().find(|call| call.starts_with("stop")).map(str::to_owned)
+    });
+    assert_eq!(stop, "stop kept 23000 0");
+}
+
+#[test]
 fn a_thorough_check_that_was_never_good_does_not_count() {
     let machine = Machine::new();
     let deep = "monitor) runs || exit 7; [ \"$OCF_CHECK_LEVEL\" = 0 ] || exit 1 ;;";

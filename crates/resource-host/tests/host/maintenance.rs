@@ -62,6 +62,17 @@ async fn when_it_is_cleared_the_next_bad_check_counts() {
 }
 
 #[tokio::test(flavor = "current_thread")]
+async fn it_is_checked_as_soon_as_the_mode_is_cleared() {
+    let node = Node::new();
+    let mut host = Host::start(&node).await;
+    host.bring_online(Start { is_alive_ms: 3_600_000, looks_alive_ms: 3_600_000, ..script(&node, 1, 1, SICK) }).await;
+    fs::write(node.file("sick"), "was left broken\n").unwrap();
+    host.ask_maintain(1, 1, true).await;
+    host.ask_maintain(1, 1, false).await;
+    assert_eq!(host.report(1).await.message, "was left broken");
+}
+
+#[tokio::test(flavor = "current_thread")]
 async fn a_check_that_hangs_is_cut_off_and_ignored() {
     let node = Node::new();
     let mut host = Host::start(&node).await;

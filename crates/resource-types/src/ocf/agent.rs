@@ -9,7 +9,7 @@ use super::status::{self, in_words};
 use super::variables::{ActionVariables, action_variables, agent_variables, instance_name, parameters};
 use super::{MONITOR_DEPTH, MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS, REASON, RELOAD_ACTION, RELOADABLE};
 use crate::last_words::LastWords;
-use crate::process::{Exit, Identity, LineReceiver, ProcessCommand, Signal, Stream};
+use crate::process::{Exit, Identity, LineReceiver, Process, ProcessCommand, Signal, Stream};
 use crate::{Call, Context, Failure, ResourceType};
 use model::{Value, Win32Code, limit};
 use std::cell::{OnceCell, RefCell};
@@ -26,6 +26,8 @@ pub(crate) struct OcfAgent {
     thorough: Thorough,
     /// Of its data, where that says which programs the agent needs.
     version: OnceCell<String>,
+    /// The call of `start`, if it has left processes and TerminateTimeout=0 says that they are the whole service.
+    service: RefCell<Option<Box<dyn Process>>>,
 }
 
 /// What is known of the agent's thorough check since the start.
@@ -155,7 +157,10 @@ impl OcfAgent {
         };
         process.output_received().await;
         if exit.success() && action == Action::Start {
-            process.keep();
+            match !context.start.starts_elsewhere() && process.left_behind().await > 0 {
+                true => drop(self.service.replace(Some(process))),
+                false => process.keep(),
+            }
         } else {
             process.signal_group(Signal::KILL);
             process.group_ended(GROUP_PATIENCE).await;
@@ -198,7 +203,16 @@ impl OcfAgent {
         if outcome.status() == Some(status::DEGRADED) {
             context.log(Stream::Host, &format!("`monitor` answered {}", in_words(status::DEGRADED)));
         }
-        if outcome.is(status::runs) { Ok(()) } else { Err(outcome.failure(Action::Monitor(0))) }
+        if outcome.is(status::runs) { self.check_is_own() } else { Err(outcome.failure(Action::Monitor(0))) }
+    }
+
+    /// A service that somebody has restarted by hand is none of the host's processes, and would outlive the lease.
+    fn check_is_own(&self) -> Result<(), Failure> {
+        if self.service.borrow().as_ref().is_some_and(|service| service.is_gone()) {
+            let message = "the processes that the cluster started have ended, and what runs now was started outside it";
+            return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
+        }
+        Ok(())
     }
 
     /// Agents recommend checks that need more than the service, as `nginx` a page of its status. So one counts only after it was good once.
@@ -211,7 +225,7 @@ impl OcfAgent {
         let failure = match self.call(context, action).await {
             Ok(outcome) if outcome.is(status::runs) => {
                 self.thorough = Thorough::Works;
-                return Ok(());
+                return self.check_is_own();
             }
             Ok(outcome) => outcome.failure(action),
             Err(failure) => failure,
