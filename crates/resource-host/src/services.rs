@@ -220,6 +220,9 @@ impl AttemptServices {
         let failed = |error| failure(&error);
         let service = self.host.service(&order.name).await.map_err(failed)?;
         let name = service.name().to_owned();
+        if service.is_oneshot().await.map_err(failed)? {
+            return Err(no_process(&name, &service.parts().await.unwrap_or_default()));
+        }
         if self.host.taken.borrow().contains_key(&name) {
             let message = format!("another resource runs {name} on this node");
             return Err(Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message));
@@ -332,6 +335,16 @@ impl RunningService for Running {
 
 fn failure(error: &UnitError) -> Failure {
     Failure::new(error.code(), error.to_string())
+}
+
+/// Debian's `postgresql.service` is such a unit, and `postgresql@15-main.service` its part.
+fn no_process(name: &str, parts: &[String]) -> Failure {
+    let instead = match parts {
+        [] => "use a Generic Script".to_owned(),
+        parts => format!("set ServiceName to {}", parts.join(" or ")),
+    };
+    let message = format!("{name} has no process that the cluster could watch and kill (Type=oneshot): {instead}");
+    Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message)
 }
 
 fn not_permitted(what: &str, error: &io::Error) -> Failure {

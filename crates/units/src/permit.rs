@@ -1,6 +1,7 @@
 //! Services that start only by permit: a drop-in makes systemd look for a file before each start, at boot too. The process that makes the file may
 //! start the service; once it has removed the file, nothing can start the service any more, and it need not ask systemd.
 
+use crate::service::OWN_SERVICE;
 use crate::{DropIn, Lifetime, Service, Systemd, UnitError};
 use std::path::{Path, PathBuf};
 
@@ -23,12 +24,16 @@ impl Systemd {
     /// Has a service start by permit alone, and never by itself, as long as the node with this folder wants that; also one that there is not yet. Counts
     /// after [`Systemd::reload`], which is only needed if this is true.
     pub fn bind(&self, service: &str, node: &Path) -> Result<bool, UnitError> {
-        self.directories.write(Lifetime::Kept, service, &DropIn { name: name(node), text: text(&self.permit(service)) })
+        let permit = DropIn { name: name(node), text: text(&self.permit(service)) };
+        let order = DropIn { name: order_name(node), text: order_text() };
+        let has_new_order = self.directories.write(Lifetime::Boot, service, &order)?;
+        Ok(self.directories.write(Lifetime::Kept, service, &permit)? || has_new_order)
     }
 
     /// Takes back what [`Systemd::bind`] did, also for a service that there is no more. Counts after [`Systemd::reload`]; whether it was bound.
     pub fn unbind(&self, service: &str, node: &Path) -> Result<bool, UnitError> {
-        self.directories.remove(Lifetime::Kept, service, &name(node))
+        let had_order = self.directories.remove(Lifetime::Boot, service, &order_name(node))?;
+        Ok(self.directories.remove(Lifetime::Kept, service, &name(node))? || had_order)
     }
 }
 
@@ -67,6 +72,20 @@ fn name(node: &Path) -> String {
     let folder: String =
         node.display().to_string().chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
     format!("{DROP_IN}{folder}")
+}
+
+fn order_name(node: &Path) -> String {
+    format!("{}-order", name(node))
+}
+
+/// It ends with the boot. At the next one it could close a cycle with a service that starts after `multi-user.target`, which systemd would break by
+/// not starting one of the two.
+fn order_text() -> String {
+    format!(
+        "# At a shutdown the cluster stops this service, after the resources that depend on it.\n\
+         [Unit]\n\
+         Before={OWN_SERVICE}\n"
+    )
 }
 
 fn text(permit: &Path) -> String {

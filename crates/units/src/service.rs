@@ -4,10 +4,15 @@ use crate::systemd::{MANAGER, PATH, PROPERTIES, Systemd};
 use crate::{DropIn, Lifetime, UnitError};
 use futures_util::StreamExt;
 use std::path::PathBuf;
+use std::time::Duration;
 use zbus::{MessageStream, OwnedObjectPath};
 
 pub(crate) const UNIT: &str = "org.freedesktop.systemd1.Unit";
 pub(crate) const SERVICE: &str = "org.freedesktop.systemd1.Service";
+/// The cluster's own service.
+pub(crate) const OWN_SERVICE: &str = "quorate.service";
+/// How often a stop checks whether it waits for that service.
+const ORDER_CHECK: Duration = Duration::from_millis(200);
 
 /// ActiveState of a unit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -87,11 +92,43 @@ impl Service {
 
     /// Ends when nothing of it runs: at once if nothing does.
     pub async fn stop(&self) -> Result<(), UnitError> {
-        let result = self.job("StopUnit").await?;
+        let result = tokio::select! {
+            result = self.job("StopUnit") => result?,
+            never = self.stop_ahead_of_own_service() => match never {},
+        };
         match self.activity().await? {
             activity if activity.is_over() => Ok(()),
             _ => Err(UnitError::NotStopped { service: self.name.clone(), result: self.outcome(result).await }),
         }
+    }
+
+    /// A bound service is ordered to stop after the cluster's own, which waits for this stop. So while that one stops, the order is ignored.
+    async fn stop_ahead_of_own_service(&self) -> std::convert::Infallible {
+        loop {
+            tokio::time::sleep(ORDER_CHECK).await;
+            if self.activity().await.is_ok_and(Activity::runs) && self.own_service_has_job().await == Ok(true) {
+                let unordered = (self.name.as_str(), "ignore-dependencies");
+                // The next round asks again.
+                drop(self.systemd.ask::<_, OwnedObjectPath>(&self.name, "StopUnit", &unordered).await);
+            }
+        }
+    }
+
+    async fn own_service_has_job(&self) -> Result<bool, UnitError> {
+        type Job = (u32, String, String, String, OwnedObjectPath, OwnedObjectPath);
+        let jobs: Vec<Job> = self.systemd.ask(OWN_SERVICE, "ListJobs", &()).await?;
+        Ok(jobs.iter().any(|(_, unit, ..)| unit == OWN_SERVICE))
+    }
+
+    /// It runs a command and is then called active (`Type=oneshot`): what it stands for is outside its control group.
+    pub async fn is_oneshot(&self) -> Result<bool, UnitError> {
+        let kind: String = self.systemd.property(self.path.as_str(), SERVICE, "Type").await?;
+        Ok(kind == "oneshot")
+    }
+
+    /// The units that start and stop with it (`PartOf=`).
+    pub async fn parts(&self) -> Result<Vec<String>, UnitError> {
+        self.systemd.property(self.path.as_str(), UNIT, "ConsistsOf").await
     }
 
     /// Nothing at boot starts it by itself any more.

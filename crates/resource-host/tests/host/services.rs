@@ -77,6 +77,20 @@ async fn a_service_runs_as_long_as_its_resource_is_online() {
 }
 
 #[tokio::test(flavor = "current_thread")]
+async fn a_unit_that_only_stands_for_another_is_not_started() {
+    let node = Node::new();
+    let Some(systemd) = systemd_without_services() else { return };
+    let command = format!("touch {}\nType=oneshot\nWants=web@main.service", node.file("started").display());
+    systemd.define("web.service", &command);
+    let mut host = Host::start_beside_systemd(&node, &systemd.address).await;
+    host.lease_ms(3_600_000);
+    host.ask_start(generic_service(1)).await;
+    let refused = host.report(1).await;
+    assert!(refused.message.contains("set ServiceName to web@main.service"), "{refused:?}");
+    assert!(!node.file("started").exists());
+}
+
+#[tokio::test(flavor = "current_thread")]
 async fn a_death_is_noticed_at_once_and_everything_of_it_ended() {
     let Some((node, _systemd, mut host)) = online().await else { return };
     let [pid, child] = pids(&node);

@@ -179,6 +179,8 @@ impl Manager {
             (UNIT, "Id") => name.clone().into(),
             (UNIT, "LoadState") => unit.loaded.into(),
             (UNIT, "ActiveState") => unit.active.into(),
+            (UNIT, "ConsistsOf") => unit.values("Wants").map(str::to_owned).collect::<Vec<_>>().into(),
+            (SERVICE, "Type") => unit.values("Type").last().unwrap_or("simple").to_owned().into(),
             (SERVICE, "Result") => unit.result.into(),
             (SERVICE, "MainPID") => unit.process.into(),
             (SERVICE, "Slice") => "system.slice".into(),
