@@ -14,7 +14,7 @@ use tls::Credentials;
 use tokio::time::{Instant, sleep};
 
 /// The key of the cluster database in which each has a value: the public half, under the name.
-const CLIENTS: &str = "Clients";
+pub(crate) const CLIENTS: &str = "Clients";
 /// Where the state has the keys of the nodes' certificates.
 const SIGNING: &str = "Cryptography\\Signing";
 /// Before the name, where an account is named.

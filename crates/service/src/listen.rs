@@ -129,7 +129,7 @@ pub fn serve(
     events: &Events,
 ) -> Result<Routes> {
     let _on_runtime = runtime.enter();
-    let access = Access::new(api.router.latest.clone());
+    let access = Access::new(api.router.clone());
     runtime.spawn(keep_open_for_others(api.settings.socket.clone(), api.router.latest.clone()));
     let (entrance, unix_clients) = Entrance::new(runtime.handle().clone());
     runtime.spawn(sort(

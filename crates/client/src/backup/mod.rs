@@ -50,6 +50,7 @@ impl Client {
     /// Brings the cluster back to what it was: names, owners, members, dependencies and properties of its objects, and all keys outside of
     /// objects. Where objects were made or deleted since, only with `force`: those that were deleted are then made again, offline and with
     /// new ids, and those that were made since are left alone. Nothing is started, stopped or deleted for it, so that nothing can run twice.
+    /// The access list and the tokens stay as they are.
     ///
     /// Refused with ERROR_INVALID_DATA for what is no sound backup, ERROR_INVALID_PARAMETER for one of another cluster,
     /// ERROR_INVALID_STATE for one whose objects are others, ERROR_OBJECT_ALREADY_EXISTS where the name of a deleted object was given to

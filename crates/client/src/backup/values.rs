@@ -14,17 +14,18 @@ use proto::command::types::{BATCH_STEPS_MAX, BatchStep};
 /// Bytes of values that go into one batch.
 const BATCH_BYTES: usize = MESSAGE_BYTES_MAX / 4;
 
-/// What is not brought back: the nodes and their keys, what alerts have reported, and what this version has no objects for.
+/// What is not brought back: the nodes and their keys, tokens, what alerts have reported, and what this version has no objects for.
 const LEFT_ALONE: &[&str] = &[
     keys::NODES,
     keys::EVICTED_NODES,
     keys::DELETED_NAMES,
     keys::VAULT,
+    crate::token::CLIENTS,
     keys::NETWORKS,
     keys::NETWORK_INTERFACES,
     api::alert::DELIVERIES,
 ];
-/// Values of the root that say what the cluster is, and not how it is set.
+/// Values of the root that say what the cluster is, and not how it is set. And the access list, because an old one would grant what was revoked.
 const IDENTITY: &[&str] = &[
     keys::CLUSTER_NAME,
     keys::CLUSTER_INSTANCE_ID,
@@ -38,6 +39,7 @@ const IDENTITY: &[&str] = &[
     keys::LEFT_BEHIND,
     keys::QUORUM_RESOURCE,
     keys::WITNESS_PLACES,
+    model::security::access::PROPERTY,
 ];
 /// The private property of the cluster that holds its health faults.
 const HEALTH: &str = model::health::PROPERTY;
@@ -258,6 +260,12 @@ mod tests {
         assert_eq!(number("", "SameSubnetDelay"), Some(8));
         let again = Plan::new(&after, &then);
         assert_eq!((again.batches.len(), again.values, again.keys), (0, 0, 0));
+    }
+
+    #[test]
+    fn no_right_comes_back() {
+        let then = hive(&[("", model::security::access::PROPERTY, 1), (crate::token::CLIENTS, "ada", 1)]);
+        assert!(Plan::new(&hive(&[]), &then).batches.is_empty());
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! People and programs on other machines: let in with a token, over the port between nodes.
 
-use crate::support::{DevRun, command, stderr, stdout};
+use crate::support::{DEADLINE, DevRun, command, found_with_short_lease, stderr, stdout, wait_until};
 use serde_json::Value as Json;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
@@ -92,6 +92,34 @@ fn who_has_a_token_may_do_what_it_says_until_it_is_removed() {
     dev.json(&["access", "remove", "key:ada-laptop"]);
     laptop.refused("lab", &["node", "list"], "ERROR_ACCESS_DENIED");
     laptop.does("full", &["node", "list"]);
+}
+
+#[test]
+fn a_node_that_has_missed_a_revocation_makes_no_change_for_the_token() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = found_with_short_lease(dir.path(), 3);
+    let laptop = Laptop { home: tempfile::tempdir().unwrap() };
+    let address = services.json(1, &["node", "show", "n3"])["address"].as_str().unwrap().to_owned();
+    let file = services.json(1, &["access", "token", "ada", "full"])["file"].as_str().unwrap().to_owned();
+    let of_n3 = file.lines().filter(|line| !line.contains(':') || line.contains(&address));
+    laptop.save("n3", &of_n3.map(|line| format!("{line}\n")).collect::<String>(), 0o600);
+    let knows_token = || laptop.run("n3", &["--local", "node", "list"]).status.success().then_some(());
+    wait_until("n3 knows the token", DEADLINE, knows_token);
+    // With a later entry, n3 also has on its disk that the token's entry is committed.
+    laptop.does("n3", &["db", "set", "Test", "Before", "1"]);
+    services.node(3).end_with_everything();
+    services.json(1, &["access", "remove", "key:ada"]);
+    for id in [1, 2] {
+        services.node(id).end_with_everything();
+    }
+    services.node(3).start();
+    wait_until("n3 still knows the token", DEADLINE, knows_token);
+    std::thread::scope(|scope| {
+        let change = ["--timeout", "60s", "db", "set", "Test", "After", "1"];
+        let laptop = &laptop;
+        scope.spawn(move || laptop.refused("n3", &change, "ERROR_ACCESS_DENIED"));
+        [1, 2].into_iter().for_each(|id| services.node(id).start());
+    });
 }
 
 #[test]

@@ -5,7 +5,9 @@ use super::{Access, Who};
 use bytes::Bytes;
 use http::{Extensions, Request, Response};
 use http_body::{Frame, SizeHint};
+use model::Refusal;
 use model::security::access::Rights;
+use proto::answer::refusal_to_status;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 use tls::Shown;
@@ -27,6 +29,8 @@ const READING: &[&str] = &[
     "Volumes",
     "OpenPage",
 ];
+/// It needs the right to change and changes nothing, and has to work while the cluster has no quorum.
+const RESOURCE_LOG: &str = "/quorate.client.v1.Cluster/ResourceLog";
 const CLUSTER: &str = "/quorate.client.v1.Cluster/";
 
 fn needed(path: &str) -> Rights {
@@ -60,7 +64,8 @@ type Answer<E> = Pin<Box<dyn Future<Output = Result<Response<Body>, E>> + Send>>
 
 impl<S, B> Service<Request<B>> for Guard<S>
 where
-    S: Service<Request<B>, Response = Response<Body>>,
+    S: Service<Request<B>, Response = Response<Body>> + Clone + Send + 'static,
+    B: Send + 'static,
     S::Future: Send + 'static,
     S::Error: Send + 'static,
 {
@@ -75,34 +80,40 @@ where
     fn call(&mut self, mut request: Request<B>) -> Answer<S::Error> {
         let who = who_asks(request.extensions());
         let needed = needed(request.uri().path());
-        let rights = match check(&self.access, &who, needed) {
+        let rights = match self.access.check(&who, needed) {
             Ok(rights) => rights,
-            Err(status) => {
-                tracing::info!(call = request.uri().path(), "{who} was refused: {}", status.message());
-                return Box::pin(std::future::ready(Ok(status.into_http())));
-            }
+            Err(refusal) => return Box::pin(std::future::ready(Ok(refuse(request.uri().path(), &who, &refusal)))),
         };
         request.extensions_mut().insert(Pass(rights));
-        let called = self.inner.call(request);
         if matches!(who, Who::Administrator { .. }) {
-            return Box::pin(called);
+            return Box::pin(self.inner.call(request));
         }
-        let access = self.access.clone();
+        // The one that is ready goes along.
+        let (access, clone) = (self.access.clone(), self.inner.clone());
+        let mut inner = std::mem::replace(&mut self.inner, clone);
         Box::pin(async move {
-            let response = called.await?;
+            let path = request.uri().path().to_owned();
+            if needed == Rights::CHANGE
+                && path != RESOURCE_LOG
+                && let Err(refusal) = access.check_newest(&who, needed).await
+            {
+                return Ok(refuse(&path, &who, &refusal));
+            }
+            let response = inner.call(request).await?;
             Ok(response.map(|body| Body::new(WhileAllowed { body, access, who, needed })))
         })
     }
+}
+
+fn refuse(call: &str, who: &Who, refusal: &Refusal) -> Response<Body> {
+    tracing::info!(call, "{who} was refused: {}", refusal.message);
+    refusal_to_status(refusal).into_http()
 }
 
 /// As the connection tells.
 pub fn who_asks(of: &Extensions) -> Who {
     let remote = || of.get::<Shown>().copied().map(Who::has_shown);
     of.get::<Who>().cloned().or_else(remote).unwrap_or(Who::Network)
-}
-
-fn check(access: &Access, who: &Who, needed: Rights) -> Result<Rights, Status> {
-    access.check(who, needed).map_err(|refusal| proto::answer::refusal_to_status(&refusal))
 }
 
 /// An answer that ends when its reader loses the right to it.
@@ -121,8 +132,8 @@ impl http_body::Body for WhileAllowed {
         let next = Pin::new(&mut self.body).poll_frame(cx);
         match next {
             Poll::Ready(Some(Ok(frame))) if frame.is_data() => {
-                let allowed = check(&self.access, &self.who, self.needed);
-                Poll::Ready(Some(allowed.map(|_| frame)))
+                let allowed = self.access.check(&self.who, self.needed);
+                Poll::Ready(Some(allowed.map(|_| frame).map_err(|refusal| refusal_to_status(&refusal))))
             }
             next => next,
         }

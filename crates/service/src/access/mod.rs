@@ -1,6 +1,7 @@
 //! What callers may do here: the cluster's access list, asked for each request on the client API (docs/decisions/0012-access.md).
 //!
-//! Decided at the service that is asked, by what it has applied. What one node passes on to another was decided where it came in.
+//! Decided at the service that is asked: a read by what it has applied, a change by the newest list. What one node passes on to another was decided
+//! where it came in.
 
 mod guard;
 mod local;
@@ -10,7 +11,7 @@ pub use guard::{Guarded, Pass, who_asks};
 pub use local::LocalStream;
 pub use socket::{OWNER_ALONE, keep_open_for_others, set_mode};
 
-use crate::published::Latest;
+use crate::api::Router;
 use caller::Caller;
 use model::security::access::Rights;
 use model::security::sid::{Account, Sid};
@@ -70,17 +71,17 @@ impl std::fmt::Display for Who {
 
 /// The list as this node has applied it.
 #[derive(Clone)]
-pub struct Access(Latest);
+pub struct Access(Router);
 
 impl Access {
-    pub fn new(latest: Latest) -> Access {
-        Access(latest)
+    pub fn new(router: Router) -> Access {
+        Access(router)
     }
 
     /// What `who` may do now. Without a list, callers on the port may do everything: the settings have opened it.
     fn rights(&self, who: &Who) -> Rights {
         let listed = |sids: &[Sid], unlisted: Rights| {
-            let published = self.0.get();
+            let published = self.0.latest.get();
             let list = published.state.config().cluster.access.as_deref();
             list.map_or(unlisted, |list| list.rights(sids))
         };
@@ -101,6 +102,12 @@ impl Access {
     pub fn check(&self, who: &Who, needed: Rights) -> Result<Rights, Refusal> {
         let rights = self.rights(who);
         if rights.contains(needed) { Ok(rights) } else { Err(refusal(who, needed)) }
+    }
+
+    /// As [`Access::check`], by a list that a majority has confirmed: a node that was cut off may not know yet of a revocation.
+    async fn check_newest(&self, who: &Who, needed: Rights) -> Result<Rights, Refusal> {
+        self.0.read().await?;
+        self.check(who, needed)
     }
 }
 

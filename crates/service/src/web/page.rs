@@ -120,7 +120,7 @@ struct Door {
 }
 
 pub(super) fn routes(api: &ClientApi, entrance: Entrance) -> Router {
-    let (web, access) = (api.web.clone(), Access::new(api.router.latest.clone()));
+    let (web, access) = (api.web.clone(), Access::new(api.router.clone()));
     let door = Arc::new(Door { web: web.clone(), access, entrance });
     let login = Router::new().route("/login", post(login)).route("/life", post(introduce)).with_state(door.clone());
     let inside = web.page.inside.route_layer(from_fn_with_state(door.clone(), only_signed));
