@@ -1,10 +1,11 @@
-//! A resource host of an earlier release, which a hand-over has left to this service. It does not know the properties that came since, and would run
+//! A resource host of an earlier release, which a hand-over has left to this service. It does not know the types and properties that came since, and would run
 //! an application without the user or the limits that it is to have. So it is told a type that it does not know either: the start fails, and
 //! says why.
 
 use model::property::Access;
 use model::{Version, property};
 use resource_host::versions;
+use resource_types::ocf::AgentName;
 use resource_types::{Start, private_properties};
 use std::path::Path;
 
@@ -21,12 +22,17 @@ pub(crate) fn adapt(start: &mut Start) {
         row.filter(|row| row.access == Access::ReadWrite)
             .is_some_and(|row| row.level > u32::from(Version::FIRST.level) && *value != property::default_value(row))
     };
-    if let Some((name, _)) = start.properties.iter().find(|property| came_later(property)) {
-        start.type_name = format!(
-            "{} with {name}, because the resource host of this node is older: quorate node drain, then systemctl restart quorate",
-            start.type_name
-        );
-    }
+    let is_later_type = resource_types::implementation(&start.type_name)
+        .is_some_and(|known| known.level > Version::FIRST.level)
+        || AgentName::is_one(&start.type_name);
+    let unknown = match start.properties.iter().find(|property| came_later(property)) {
+        _ if is_later_type => start.type_name.clone(),
+        Some((name, _)) => format!("{} with {name}", start.type_name),
+        None => return,
+    };
+    start.type_name = format!(
+        "{unknown}, because the resource host of this node is older: quorate node drain, then systemctl restart quorate"
+    );
 }
 
 #[cfg(test)]
@@ -36,11 +42,11 @@ mod tests {
 
     #[test]
     fn only_what_an_older_host_would_leave_out_is_kept_from_it() {
-        let start = |properties: &[(&str, Value)]| {
+        let of_type = |type_name: &str, properties: &[(&str, Value)]| {
             let mut start = Start {
                 resource: ResourceId(Guid([1; 16])),
                 resource_name: "web".into(),
-                type_name: "Generic Application".into(),
+                type_name: type_name.into(),
                 group: GroupId(Guid([2; 16])),
                 group_name: "Web".into(),
                 epoch: Epoch(1),
@@ -60,6 +66,10 @@ mod tests {
             adapt(&mut start);
             start.type_name
         };
+        for later in ["File Share Witness", "ocf:heartbeat:nginx"] {
+            assert!(of_type(later, &[]).ends_with("systemctl restart quorate"), "{later}");
+        }
+        let start = |properties: &[(&str, Value)]| of_type("Generic Application", properties);
         let line = ("CommandLine", Value::Sz("sleep 9".into()));
         let defaults = [line.clone(), ("User", Value::Sz(String::new())), ("StartupTime", Value::Dword(100))];
         assert_eq!(start(&defaults), "Generic Application");
