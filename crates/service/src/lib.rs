@@ -53,6 +53,7 @@ mod peers;
 mod performing;
 mod posting;
 mod power;
+mod program;
 mod proof;
 mod published;
 mod recency;

@@ -13,7 +13,7 @@ while read -r line; do
         password=secret) knows=1 ;;
     esac
 done
-[ -n "$knows" ] || exit 1
+[ -n "$knows" ] || { echo "ERROR: Failed: login refused" >&2; exit 1; }
 echo "$action" >>"$machine.actions"
 pids=$(printf '%s\n' "$machine/" | grep -lsFf - /proc/[0-9]*/cmdline | cut -d/ -f3)
 [ "$action" = off ] && { kill -KILL $pids; exit 0; }
@@ -38,6 +38,31 @@ fn services(dir: &Path) -> Services {
     services
 }
 
+fn run_slow_script_on_n3(services: &Services, dir: &Path) {
+    services.json(1, &["group", "create", "Web"]);
+    services.json(1, &["resource", "create", "web", "--group", "Web", "--type", "Generic Script"]);
+    let filepath = format!("ScriptFilepath={}", dir.join("programs/script").display());
+    services.json(1, &["resource", "set", "web", &filepath, "TerminateTimeout=600000"]);
+    services.json(1, &["group", "online", "Web"]);
+    services.json(1, &["group", "move", "Web", "n3"]);
+}
+
+#[test]
+fn an_agent_that_fails_is_found_by_validate_and_reported_in_the_emergency() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = services(dir.path());
+    services.json(1, &["node", "power-agent", "n3", "fence_test", "password=mistyped"]);
+    let validated = crate::support::run(&["--cluster", services.socket(1).to_str().unwrap(), "validate"]);
+    assert!(crate::support::stdout(&validated).contains("login refused"), "{validated:?}");
+
+    run_slow_script_on_n3(&services, dir.path());
+    services.node(3).end_with_everything();
+    let faults = wait_until("the failure is a health fault", DEADLINE, || {
+        Some(services.try_json(1, &["health", "list"])?.to_string()).filter(|faults| faults.contains("n3"))
+    });
+    assert!(faults.contains("not switched off") && faults.contains("login refused"), "{faults}");
+}
+
 #[test]
 fn the_machine_of_a_silent_node_is_switched_off_and_nobody_waits_for_it() {
     let dir = tempfile::tempdir().unwrap();
@@ -48,14 +73,7 @@ fn the_machine_of_a_silent_node_is_switched_off_and_nobody_waits_for_it() {
     let stored = services.json(1, &["resource", "properties", "Power of n3", "--private"]).to_string();
     assert!(!stored.contains("secret") && stored.contains("fence_test"), "{stored}");
 
-    let script = dir.path().join("programs/script");
-    services.json(1, &["group", "create", "Web"]);
-    services.json(1, &["resource", "create", "web", "--group", "Web", "--type", "Generic Script"]);
-    let filepath = format!("ScriptFilepath={}", script.display());
-    services.json(1, &["resource", "set", "web", &filepath, "TerminateTimeout=600000"]);
-    services.json(1, &["group", "online", "Web"]);
-    services.json(1, &["group", "move", "Web", "n3"]);
-
+    run_slow_script_on_n3(&services, dir.path());
     // Without the agent its group would wait for ten minutes.
     services.node(3).end_with_everything();
     wait_until("the group runs elsewhere", DEADLINE, || {
@@ -75,13 +93,13 @@ fn what_proves_nothing_is_refused_and_one_is_replaced_as_a_whole() {
     let services = found_with_short_lease(dir.path(), 1);
     let resources = || services.json(1, &["resource", "list"]).as_array().unwrap().len();
     let before = resources();
-    for agent in ["fence_scsi", "reboot"] {
+    for agent in ["fence_scsi", "fence_ifmib", "reboot"] {
         let refused = services.refused(1, &["node", "power-agent", "n1", agent]);
         assert_eq!(refused["name"], "ERROR_RESOURCE_FAILED");
     }
     assert_eq!(resources(), before);
     for agent in ["fence_ipmilan", "fence_redfish"] {
-        services.json(1, &["node", "power-agent", "n1", agent, "ip=10.0.0.9"]);
+        services.json(1, &["node", "power-agent", "n1", agent, "ip=127.0.0.1"]);
         assert_eq!(resources(), before + 1);
     }
     services.json(1, &["node", "power-agent", "n1", "--none"]);

@@ -21,9 +21,24 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     ..BuiltInType::new(POWER_AGENT, "power-agent", || Box::new(Standing(check)))
 };
 
-/// Those that switch nothing off: they take something away from the node, ask a person, or only say that they did.
-const NO_PROOF: &[&str] =
-    &["fence_ack_manual", "fence_dummy", "fence_heuristics_ping", "fence_kdump", "fence_mpath", "fence_scsi"];
+/// Agents of `fence-agents` 4.12 that switch nothing off.
+const NO_PROOF: &[&str] = &[
+    // Their source marks them with `fabric_fencing`: they take a port, a disk or a service away from a machine that runs on.
+    "fence_brocade",
+    "fence_cisco_mds",
+    "fence_compute",
+    "fence_ifmib",
+    "fence_mpath",
+    "fence_sanbox2",
+    "fence_scsi",
+    // They ask a person, take silence for an answer, or only tell another program.
+    "fence_ack_manual",
+    "fence_crosslink",
+    "fence_dummy",
+    "fence_evacuate",
+    "fence_heuristics_ping",
+    "fence_kdump",
+];
 
 fn check(context: &Context) -> Result<(), String> {
     check_power_agent(context.start.text("Agent"))
@@ -54,7 +69,7 @@ mod tests {
             assert_eq!(check_power_agent(good), Ok(()));
         }
         for bad in
-            ["", "ipmilan", "fence_", "fence_a/../b", "/sbin/fence_ipmilan", "fence_scsi", "fence_dummy", "fence_a b"]
+            ["", "ipmilan", "fence_", "fence_a/../b", "/sbin/fence_ipmilan", "fence_scsi", "fence_ifmib", "fence_a b"]
         {
             assert!(check_power_agent(bad).is_err(), "{bad}");
         }

@@ -1,9 +1,9 @@
 //! One try to deliver an alert.
 
 use super::message::Message;
-use super::program::Program;
 use crate::api::ClientApi;
 use crate::posting::post;
+use crate::program::Program;
 use api::alert::Way;
 use cluster_state::State;
 use ring::hmac;

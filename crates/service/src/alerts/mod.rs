@@ -7,7 +7,6 @@
 mod backlog;
 mod deliver;
 mod message;
-mod program;
 mod quorum;
 mod record;
 mod topic;

@@ -8,7 +8,7 @@ mod hourly;
 mod machine;
 mod watchdog;
 
-pub use hourly::watch;
+pub use hourly::{fault, watch};
 pub use machine::Machine;
 
 use crate::api::ClientApi;
@@ -31,7 +31,7 @@ const RECENT_MS: u64 = 60_000;
 pub type Recent = Arc<Mutex<Option<(BootTime, ValidateReply)>>>;
 
 /// A result; `next` may be empty.
-fn finding(severity: Severity, node: &str, check: &str, text: impl Into<String>, next: &str) -> Finding {
+pub fn finding(severity: Severity, node: &str, check: &str, text: impl Into<String>, next: &str) -> Finding {
     let (node, check, text, next) = (node.into(), check.into(), text.into(), next.into());
     Finding { node, check, severity: severity.into(), text, next }
 }
@@ -63,9 +63,13 @@ impl ClientApi {
     }
 
     pub async fn validate(&self, asked: ValidateRequest) -> ValidateReply {
-        let alone = asked.alone;
-        let found = self.look(asked).await;
-        if alone { found } else { self.with_losses(found).await }
+        if asked.alone {
+            return self.look(asked).await;
+        }
+        // Not in the frequent validation: each of these logs in to a controller.
+        let (mut found, agents) = tokio::join!(self.look(asked), crate::power::validate(self));
+        found.findings.extend(agents);
+        self.with_losses(found).await
     }
 
     /// What the loss of a node would stop is always told of now: nodes come and groups move while a look counts.

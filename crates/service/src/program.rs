@@ -18,29 +18,54 @@ pub struct Program<'a> {
     pub input: Vec<u8>,
 }
 
+/// How a program has ended.
+pub struct Ended {
+    pub status: ExitStatus,
+    /// The end of its standard error.
+    pub errors: String,
+}
+
 impl Program<'_> {
     /// Waits for its end. Whatever is not exit status 0 is a reason.
     pub async fn run(self, limit: Duration) -> Result<(), String> {
+        let ended = timeout(limit, self.run_to_end()).await;
+        let ended = ended.map_err(|_| format!("it took longer than {} s", limit.as_secs()))??;
+        if ended.status.success() { Ok(()) } else { Err(in_words(&ended)) }
+    }
+
+    /// Dropping the future kills the program, and all that it has started.
+    pub async fn run_to_end(self) -> Result<Ended, String> {
         let program = self.words.first().copied().unwrap_or_default();
         let mut command = Command::new("nice");
         command.args(["-n", "10"]).args(&self.words).envs(self.variables).current_dir("/").process_group(0);
-        command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped()).kill_on_drop(true);
-        let mut child = command.spawn().map_err(|error| format!("{program} cannot be run: {error}"))?;
+        command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
+        let mut group = Group(command.spawn().map_err(|error| format!("{program} cannot be run: {error}"))?);
+        let child = &mut group.0;
         if let Some(pid) = child.id() {
             crate::limits::give(pid);
         }
         let (input, output, mut said) = (child.stdin.take(), child.stderr.take(), Vec::new());
-        let feed = tokio::spawn(feed(input, self.input));
-        let ended = timeout(limit, watch(&mut child, output, &mut said)).await;
-        feed.abort();
-        match ended {
-            Err(_) => {
-                end_all(&mut child).await;
-                Err(format!("it took longer than {} s", limit.as_secs()))
-            }
-            Ok(Err(error)) => Err(format!("what became of it is not known: {error}")),
-            Ok(Ok(status)) if status.success() => Ok(()),
-            Ok(Ok(status)) => Err(in_words(status, &said)),
+        let feed = async {
+            feed(input, self.input).await;
+            std::future::pending().await
+        };
+        let status = tokio::select! {
+            status = watch(child, output, &mut said) => status,
+            status = feed => status,
+        };
+        let status = status.map_err(|error| format!("what became of it is not known: {error}"))?;
+        Ok(Ended { status, errors: String::from_utf8_lossy(&said).into_owned() })
+    }
+}
+
+/// The leader of a process group, which is killed with the value unless the leader has ended.
+struct Group(Child);
+
+impl Drop for Group {
+    fn drop(&mut self) {
+        if let Some(group) = self.0.id().and_then(|pid| Pid::from_raw(pid.cast_signed())) {
+            // It may have ended just now.
+            let _ = kill_process_group(group, Signal::KILL);
         }
     }
 }
@@ -71,17 +96,8 @@ async fn listen(output: &mut ChildStderr, said: &mut Vec<u8>) {
     }
 }
 
-/// With all that it has started.
-async fn end_all(child: &mut Child) {
-    if let Some(group) = child.id().and_then(|pid| Pid::from_raw(pid.cast_signed())) {
-        let _ = kill_process_group(group, Signal::KILL);
-    }
-    drop(child.wait().await);
-}
-
-fn in_words(status: ExitStatus, said: &[u8]) -> String {
-    let said = String::from_utf8_lossy(said);
-    let last = said.lines().map(str::trim).rfind(|line| !line.is_empty());
+fn in_words(Ended { status, errors }: &Ended) -> String {
+    let last = errors.lines().map(str::trim).rfind(|line| !line.is_empty());
     let said = last.map_or(String::new(), |last| format!(": {}", model::name::cut(last, 200)));
     match status.code() {
         Some(code) => format!("it ended with exit status {code}{said}"),
