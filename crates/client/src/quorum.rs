@@ -136,7 +136,9 @@ impl Client {
     /// Makes a resource for a directory that every node reaches by this path, and takes it for the witness. Waits until the votes are as they
     /// are to be; the resource of the witness before is deleted.
     pub async fn set_file_share_witness(&self, directory: &str, timeout: Duration) -> Result<(), Refusal> {
-        if self.cluster().await?.witness.is_some_and(|old| old.place == directory) {
+        let cluster = self.cluster().await?;
+        // A witness whose record is lost has no vote, and gets a new record here.
+        if cluster.witness.is_some_and(|old| old.place == directory && (old.votes || cluster.voters % 2 == 1)) {
             return Ok(());
         }
         let properties = vec![("SharePath", directory.to_owned())];
@@ -182,10 +184,12 @@ impl Client {
             self.remove_standing(&id, timeout).await;
             return Err(refusal);
         }
-        if let Some(old) = old {
-            self.retire(old, timeout).await?;
+        // The old witness votes until the new one does, and needs its resource for that.
+        self.wait_for_votes(timeout).await?;
+        match old {
+            Some(old) => self.retire(old, timeout).await,
+            None => Ok(()),
         }
-        self.wait_for_votes(timeout).await
     }
 
     /// Until the witness votes, where the votes of the nodes are even.

@@ -138,7 +138,8 @@ impl Consensus {
         self.engine.tick();
         self.clock.tick();
         let timed_out = self.engine.raft.election_elapsed >= self.clock.timeout_ticks();
-        if timed_out && !self.leads() && self.engine.raft.promotable() && self.may_campaign() {
+        let may_campaign = || self.engine.raft.promotable() && self.may_campaign() && self.may_use_extra();
+        if timed_out && !self.leads() && may_campaign() && !self.awaits_witness() {
             self.engine.raft.election_elapsed = 0;
             self.clock.draw();
             // Refused by the engine while a committed change of voters is not applied; the next timeout asks again.

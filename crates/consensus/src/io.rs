@@ -109,8 +109,10 @@ pub struct WitnessCall {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WitnessStep {
-    /// Read the record; if there is nothing at all, write the first one.
+    /// Check that the place refuses a second write of one version, read the record, and have all other live nodes read it too.
     Find,
+    /// Write the first version of the record.
+    Create(Record),
     /// Read the record, as it is after this was asked.
     Read,
     /// Write this version of the record, if there is none of that number yet, and the one before is still `before`: an older copy of the
@@ -126,6 +128,8 @@ pub enum WitnessAnswer {
         record: Record,
     },
     Written,
+    /// After `Find`: the place works, and has no record of this witness.
+    Missing,
     /// Whether anything was written is not known, or there is no record that can be read.
     NoAnswer,
 }
@@ -147,7 +151,7 @@ pub enum Introduction {
     Asked,
     /// Its place was found, or made.
     Found,
-    /// There has been no answer for long.
+    /// There has been no answer for long, or its record is lost.
     Silent,
 }
 

@@ -1,6 +1,7 @@
 //! Forced quorum (policies 14): the log of one node becomes that of a cluster in which it votes alone.
 
-use crate::node::{NodeError, decode_state};
+use crate::decode::decode_state;
+use crate::node::NodeError;
 use cluster_state::State;
 use consensus::io::{EntryKind, Persist, Snapshot, Stored, Vote, Voters};
 use model::VoterId;

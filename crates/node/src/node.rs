@@ -5,6 +5,7 @@ use crate::alone::Alone;
 use crate::broken::Broken;
 use crate::clock::ClusterClock;
 use crate::comparing::{Comparing, ComparisonTask};
+use crate::decode::decode_state;
 use crate::effects::{Answer, Effects, EndCause, SnapshotTask};
 use crate::handing_over::{HandOvers, Inheritance};
 use crate::host::released_command;
@@ -18,7 +19,9 @@ use crate::witness::WitnessLink;
 use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::answers::AnswersKept;
-use cluster_state::command::{Digest, DownCause, Entry, Form, LogCommand, MemberCommand, Reports};
+use cluster_state::command::{
+    Command, Digest, DownCause, Entry, Form, LogCommand, MemberCommand, NodeCommand, Reports,
+};
 use consensus::io::{EntryKind, LogEntry, Ready, Role, Snapshot, Status, Stored, Voters};
 use consensus::{Consensus, ConsensusError};
 use model::{BootTime, Incarnation, NodeId, Request, ResourceId, Version, VersionRange, VoterId};
@@ -188,6 +191,11 @@ impl Node {
     #[doc(hidden)]
     pub fn set_comparison_spacing(&mut self, every_ms: u64) {
         self.comparing.set_spacing(every_ms);
+    }
+
+    /// Whether this node listens at another address than the cluster knows.
+    pub fn set_misplaced(&mut self, is_misplaced: bool) {
+        self.consensus.set_misplaced(is_misplaced);
     }
 
     pub fn state(&self) -> &State {
@@ -417,6 +425,11 @@ impl Node {
         if self.comparing.is_due(now.boot, &self.state) {
             self.proposals.push(LogCommand::Member(MemberCommand::Compare));
         }
+        if self.is_quarantined_survivor() && now.boot >= self.join_again_at {
+            self.join_again_at = now.boot.plus_ms(JOIN_AGAIN_MS);
+            let clear = NodeCommand::ClearQuarantine { node: self.me.node.to_string() };
+            self.proposals.push(Command::Node(clear).into());
+        }
         match self.votes.plan(now.boot, self.me, &self.state, &self.status) {
             // Refused while a change is under way; asked again with the next input.
             Some(VoterStep::Change(change)) => drop(self.consensus.propose_change(change)),
@@ -424,6 +437,12 @@ impl Node {
             Some(VoterStep::Introduce(witness)) => self.consensus.introduce_witness(witness),
             None => {}
         }
+    }
+
+    /// A quarantine is meant to keep groups on better nodes, and there is none (policies 13.9).
+    fn is_quarantined_survivor(&self) -> bool {
+        let is_alone = || self.state.config().nodes.keys().all(|node| self.state.active_incarnation(*node).is_none());
+        self.state.quarantine_of(self.me.node).is_some() && self.state.version() >= Version::SECOND && is_alone()
     }
 
     fn make_proposals(&mut self, now: Now, effects: &mut Effects) {
@@ -578,20 +597,6 @@ impl Node {
         let others = self.status.progress.iter().filter(|(voter, _)| fit(voter));
         others.max_by_key(|(_, index)| *index).map(|(voter, _)| *voter)
     }
-}
-
-/// Whether this version can read a snapshot that a peer has sent. To be asked before it is handed in as a message: it replaces
-/// everything that this node has on its disk, and a node that cannot read its own snapshot does not start.
-pub fn check_snapshot(snapshot: &Snapshot) -> Result<(), NodeError> {
-    decode_state(snapshot, model::level::THIS_PROGRAM).map(|_| ())
-}
-
-pub(crate) fn decode_state(snapshot: &Snapshot, versions: VersionRange) -> Result<State, NodeError> {
-    let image = store_proto::snapshot::decode_snapshot(&snapshot.data)
-        .map_err(|error| NodeError::Snapshot(error.to_string()))?;
-    let state = State::from_image(image).map_err(|error| NodeError::Snapshot(error.to_string()))?;
-    state.check_runnable(versions).map_err(NodeError::Snapshot)?;
-    Ok(state)
 }
 
 pub(crate) fn founding_voters(form: &Form) -> Voters {

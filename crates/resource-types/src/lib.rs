@@ -59,7 +59,7 @@ pub use shared_program::{SharedOrder, SharedProgram};
 pub use smb::check_share_name;
 pub use start::Start;
 pub use system_service::{HeldGroup, RunningService, ServiceOrder, SystemServices};
-pub use types::{ADDRESS_TYPES, CLOUD_WITNESS, POWER_AGENT};
+pub use types::{ADDRESS_TYPES, CLOUD_WITNESS, FILE_SHARE_WITNESS, POWER_AGENT, SHARE_PATH};
 pub use types::{
     BUILT_IN_TYPES, DNS_RECORDS, GENERIC_SERVICE, NETWORK_NAME, REGISTER_DNS_RECORDS, RENEW_LEASE, SERVICE_NAME,
     check_power_agent, check_service_name,

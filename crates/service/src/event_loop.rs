@@ -14,7 +14,7 @@ use crate::published::Publisher;
 use crate::told::Step;
 use crate::unreached::Unreached;
 use crate::watch::Watch;
-use crate::witness::WitnessDoor;
+use crate::witness::WitnessCaller;
 use consensus::io::Role;
 use model::{VOTES_MOST, VoterId};
 use node::timing::HEARTBEAT_TICKS;
@@ -58,7 +58,7 @@ pub struct EventLoop {
     pub keys: KnownKeys,
     pub host: Host,
     pub publisher: Publisher,
-    pub witness: WitnessDoor,
+    pub witness: WitnessCaller,
     pub notifications: broadcast::Sender<Step>,
     pub events: Events,
     pub legacy: Legacy,

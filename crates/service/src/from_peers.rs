@@ -13,7 +13,7 @@ use consensus::io::{Message, Role};
 use model::{Guid, NodeId, Refusal, Request, VoterId, Win32Code};
 use node::Input;
 use peer_proto::forward::Forwarded;
-use peer_proto::peer::{MachineFrame, VolumeFrame};
+use peer_proto::peer::{FindWitnessReply, FindWitnessRequest, MachineFrame, VolumeFrame};
 use proto::client::{ControlResourceReply, ControlResourceRequest, ResourceLogRequest, ValidateReply, ValidateRequest};
 use proto::client::{DisksReply, VolumesReply};
 use std::sync::Arc;
@@ -76,6 +76,12 @@ impl PeerHandler for FromPeers {
         Machine::of(&self.api.settings, &self.api.router.latest.get(), &self.api.witnesses)
             .examine(asked.only_facts)
             .await
+    }
+
+    async fn find_witness(&self, asked: FindWitnessRequest) -> FindWitnessReply {
+        let published = self.api.router.latest.get();
+        let found = self.api.witnesses.find(&published.state, &asked).await;
+        FindWitnessReply { problem: found.err().map(|error| error.to_string()).unwrap_or_default() }
     }
 
     async fn disks(&self) -> DisksReply {

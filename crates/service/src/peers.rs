@@ -13,7 +13,7 @@ use consensus::io::{Message, Status};
 use model::{NetInterfaceId, NodeId, Request, RequestId, VOTES_MOST};
 use node::Input;
 use peer_proto::forward::Forwarded;
-use peer_proto::peer::{MachineFrame, VolumeFrame};
+use peer_proto::peer::{FindWitnessReply, FindWitnessRequest, MachineFrame, VolumeFrame};
 use proto::client::{ControlResourceReply, ControlResourceRequest, DisksReply, ResourceLogLine, ResourceLogRequest};
 use proto::client::{ValidateReply, ValidateRequest, VolumesReply};
 use std::collections::{BTreeMap, BTreeSet};
@@ -101,9 +101,12 @@ impl Peers {
         self.link();
     }
 
-    /// Where the others look for this node, as far as it knows.
-    pub fn known_at(&self, state: &State) -> Option<String> {
-        if state.is_formed() { state.node_addresses().remove(&self.me) } else { self.my_first_address.clone() }
+    /// Where the others look for this node, if it listens at another address.
+    pub fn known_elsewhere(&self, state: &State) -> Option<SocketAddr> {
+        let known =
+            if state.is_formed() { state.node_addresses().remove(&self.me) } else { self.my_first_address.clone() };
+        let (there, here) = (known?.parse().ok()?, self.added_at.get(&self.me)?);
+        (there != *here && !here.ip().is_unspecified()).then_some(there)
     }
 
     fn others(&self, addresses: &BTreeMap<NodeId, String>) -> BTreeMap<NodeId, String> {
@@ -225,6 +228,8 @@ impl EventLoop {
         self.peers.follow_votes(self.node.status());
         let state = self.node.state();
         if self.peers.update(state) {
+            let is_misplaced = self.peers.known_elsewhere(state).is_some();
+            self.node.set_misplaced(is_misplaced);
             self.tell_ways();
         }
         self.follow_own_addresses();
@@ -314,6 +319,15 @@ impl Forwarder {
         asked: ResourceLogRequest,
     ) -> Result<tonic::Streaming<ResourceLogLine>, tonic::Status> {
         self.links.resource_log(node, asked).await
+    }
+
+    /// Whether another node finds the record of a witness.
+    pub async fn find_witness(
+        &self,
+        node: NodeId,
+        asked: FindWitnessRequest,
+    ) -> Result<FindWitnessReply, tonic::Status> {
+        self.links.find_witness(node, asked).await
     }
 
     /// The disks that another node sees.

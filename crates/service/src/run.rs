@@ -31,7 +31,7 @@ use crate::validate::Recent;
 use crate::vault::{NodeSecret, Vault, key_file};
 use crate::volumes::{MissingVolumes, Volumes};
 use crate::web::{Page, Web};
-use crate::witness::{WitnessDoor, Witnesses};
+use crate::witness::{WitnessCaller, Witnesses};
 use cluster_state::State;
 use cluster_state::command::{Entry, Form, LogCommand, NewNode};
 use cluster_state::outcome::Reply;
@@ -241,7 +241,7 @@ impl Opened {
 }
 
 fn start(opened: Opened, runtime: &Runtime, events: Events, stop: StopRequests) -> Result<EventLoop, Failure> {
-    let Opened { life, listeners, log, snapshots, node, locked, lock, host } = opened;
+    let Opened { life, listeners, log, snapshots, mut node, locked, lock, host } = opened;
     let (legacy, secret) = (life.legacy(lock, &listeners, stop)?, life.secret());
     let Listeners { udp, unix, peer, client } = listeners;
     let mut keys = KnownKeys::new(life.me, life.instance, secret.as_ref().ok(), &life.settings);
@@ -258,6 +258,7 @@ fn start(opened: Opened, runtime: &Runtime, events: Events, stop: StopRequests) 
     let me = (life.me.node, life.settings.peer_listen);
     let mut peers = Peers::new(me, &life.founders(), forwarder, runtime.handle().clone(), events.clone());
     peers.update(node.state());
+    node.set_misplaced(peers.known_elsewhere(node.state()).is_some());
     let logs = ResourceLogs::start(&life.settings.state_dir, router.latest.clone());
     let (told, on) = (events.clone(), runtime.handle().clone());
     let host = match (life.host_settings(logs.clone(), controls, descriptions), host) {
@@ -266,6 +267,7 @@ fn start(opened: Opened, runtime: &Runtime, events: Events, stop: StopRequests) 
     };
     let vault = Vault::new(life.me.node, life.instance, secret.clone(), router.clone());
     let witnesses = Witnesses::new(vault.clone(), runtime.handle().clone());
+    let witness = WitnessCaller::new(life.me.node, witnesses.clone(), router.clone());
     let api = ClientApi {
         router,
         settings: life.settings.clone(),
@@ -276,7 +278,7 @@ fn start(opened: Opened, runtime: &Runtime, events: Events, stop: StopRequests) 
         started: locked,
         hand_overs: node.hand_overs(),
         vault: vault.clone(),
-        witnesses: witnesses.clone(),
+        witnesses,
         logs,
         validated: Recent::default(),
         foresight: Foresight::default(),
@@ -299,7 +301,7 @@ fn start(opened: Opened, runtime: &Runtime, events: Events, stop: StopRequests) 
         host,
         publisher,
         notifications,
-        witness: WitnessDoor::start(witnesses, events.clone()),
+        witness,
         events,
         legacy,
         zone,

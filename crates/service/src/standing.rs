@@ -4,7 +4,6 @@ use crate::event_loop::{Ended, EventLoop};
 use membership::input::ConsensusView;
 use model::{BootTime, NodeId};
 use node::{EndCause, Now};
-use std::net::SocketAddr;
 
 /// A node that is said to be evicted looks for a leader so long before it believes it.
 const EVICTION_DOUBT_MS: u64 = 3_000;
@@ -79,12 +78,8 @@ impl EventLoop {
 
     /// The others look for this node where the state has it, and it may have another address since.
     fn known_elsewhere(&self) -> Option<String> {
-        let (state, me) = (self.node.state(), self.host.node());
-        let known = self.peers.known_at(state)?;
-        let (there, here) = (known.parse::<SocketAddr>().ok()?, self.peer_address);
-        if there == here || here.ip().is_unspecified() {
-            return None;
-        }
+        let known = self.peers.known_elsewhere(self.node.state())?;
+        let (me, here) = (self.host.node(), self.peer_address);
         let set = format!("quorate node set {me} Address={here}");
         Some(format!("the cluster knows this node at {known}, and it listens at {here}; on another node: {set}"))
     }

@@ -50,6 +50,7 @@ pub enum Canary {
     AlwaysTakeTheWitness,
     AnyLeaderGetsTheWitness,
     AnybodyHasSecondVotes,
+    CreateTheWitnessAgain,
 }
 
 /// Every canary, with the rule that it breaks. `tests/simulation/rules.rs` has what breaks the others.
@@ -93,6 +94,7 @@ pub const CANARIES: &[(Canary, &str)] = &[
     (Canary::AlwaysTakeTheWitness, "a leader takes the witness's vote although nobody is missing (witness 1)"),
     (Canary::AnyLeaderGetsTheWitness, "a leader takes the witness's vote from a later one (witness 3)"),
     (Canary::AnybodyHasSecondVotes, "a node speaks for the second vote of another one (witness 6)"),
+    (Canary::CreateTheWitnessAgain, "a leader creates the missing record of a witness a second time (witness 10)"),
     (Canary::EndAnyLife, "a machine that was off and is on again counts as off (leases 23)"),
     (Canary::OneDecidesOtherwise, "one node decides otherwise than the others, and the cluster notices (policies 23)"),
 ];
@@ -130,6 +132,7 @@ impl Canary {
             | Canary::AnybodyHasSecondVotes => "leader_completeness",
             Canary::SecondProcess | Canary::StartFromLostDisk => "starts_from_its_disk",
             Canary::AlwaysTakeTheWitness => "witness_rests",
+            Canary::CreateTheWitnessAgain => "one_witness_record",
             Canary::IgnoreDependencies => "dependents",
             Canary::IgnoreAntiAffinity => "anti_affinity",
             Canary::ForgetOffline => "persistent_state",
@@ -249,6 +252,7 @@ impl Canary {
             Canary::AlwaysTakeTheWitness => BrokenWitness::AlwaysNeeded,
             Canary::AnyLeaderGetsTheWitness => BrokenWitness::AnyLeaderGetsIt,
             Canary::AnybodyHasSecondVotes => BrokenWitness::AnybodyHasSecondVotes,
+            Canary::CreateTheWitnessAgain => BrokenWitness::CreatedAgain,
             _ => BrokenWitness::None,
         }
     }

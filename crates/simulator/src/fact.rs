@@ -96,6 +96,13 @@ pub(crate) enum Fact<'a> {
     WitnessTaken {
         node: NodeId,
     },
+    /// A leader that has applied the log up to here tries to write the first record of a witness.
+    WitnessCreated {
+        cluster: model::Guid,
+        witness: model::VoterId,
+        record: consensus::io::Record,
+        applied: u64,
+    },
     /// Everything has come to rest after the chaos.
     AtRest {
         state: &'a State,

@@ -31,11 +31,12 @@ impl QuorumWitness {
     fn perform(&mut self, call: WitnessCall) -> WitnessAnswer {
         let found = self.records.get(&call.witness).copied();
         match (call.step, found) {
-            (WitnessStep::Find, None) => {
-                let (version, record) = (1, Record::default());
-                self.records.insert(call.witness, (version, record));
-                WitnessAnswer::Found { version, record }
+            (WitnessStep::Find, None) => WitnessAnswer::Missing,
+            (WitnessStep::Create(record), None) => {
+                self.records.insert(call.witness, (1, record));
+                WitnessAnswer::Written
             }
+            (WitnessStep::Create(_), Some(_)) => WitnessAnswer::NoAnswer,
             (WitnessStep::Replace { version, before, record }, Some(known)) if (version - 1, before) == known => {
                 self.records.insert(call.witness, (version, record));
                 WitnessAnswer::Written
@@ -62,7 +63,7 @@ impl QuorumWitness {
         self.copy.clone_from(&self.records);
     }
 
-    /// An older copy is put back. That is harmless while nobody has the vote (witness 8).
+    /// An older copy is put back. Only while nobody has the vote: otherwise nothing keeps two nodes from leading (witness 8).
     fn put_back(&mut self) {
         if self.records.values().all(|(_, record)| matches!(record.vote, WitnessVote::Free(_))) {
             self.records.clone_from(&self.copy);
@@ -91,6 +92,11 @@ impl World {
 
     pub(crate) fn ask_quorum_witness(&mut self, node: NodeId, call: WitnessCall) {
         self.note(format!("node {node} asks the witness: {:?}", call.step));
+        if let (WitnessStep::Create(record), Some(service)) = (call.step, self.service(node)) {
+            let state = service.node.state();
+            let (cluster, applied) = (state.config().cluster.instance, state.index());
+            self.tell(&Fact::WitnessCreated { cluster, witness: call.witness, record, applied });
+        }
         let slow = if self.now < self.quorum_witness.slow_until { 600 * MS } else { 0 };
         let at = self.now + self.random.between(200 * US, 20 * MS) + self.random.below(slow + 1);
         let (life, asked) = (self.computers[&node].life(), self.now);
@@ -103,6 +109,9 @@ impl World {
             WitnessEvent::Trouble => self.trouble_witness(),
             WitnessEvent::Asked { node, life, asked, call } => {
                 let is_lost = self.now < self.quorum_witness.lost_until || self.quorum_witness.cut_off.contains(&node);
+                // A record is created so seldom that the times of trouble would hardly ever meet it.
+                let may_fail = self.chaos && self.profile.faults && matches!(call.step, WitnessStep::Create(_));
+                let is_lost = is_lost || may_fail && self.random.chance(10);
                 let answer = if is_lost { WitnessAnswer::NoAnswer } else { self.quorum_witness.perform(call) };
                 // Who becomes another program closes its links, and is missed for a moment.
                 let nobody_is_missed = !self.profile.faults && !self.profile.hand_overs;

@@ -9,6 +9,7 @@ use model::{Guid, NodeId, Request, Requester, VoterId};
 use peer_proto::forward::{Forwarded, forwarded_from_wire};
 use peer_proto::message::Message;
 use peer_proto::peer::peer_client::PeerClient;
+use peer_proto::peer::{FindWitnessReply, FindWitnessRequest};
 use peer_proto::peer::{ForwardReply, ForwardRequest, HandOverRequest, MachineFrame, VolumeFrame};
 use proto::client::{
     ControlResourceReply, ControlResourceRequest, ResourceLogLine, ResourceLogRequest, ValidateReply, ValidateRequest,
@@ -172,6 +173,12 @@ impl Links {
     ) -> Result<Streaming<ResourceLogLine>, Status> {
         let mut client = self.client_of_any(node).await?;
         client.resource_log(self.common.identity.sign(asked)).await.map(Response::into_inner)
+    }
+
+    /// Whether another node finds the record of a witness.
+    pub async fn find_witness(&self, node: NodeId, asked: FindWitnessRequest) -> Result<FindWitnessReply, Status> {
+        let mut client = self.client_of_any(node).await?;
+        client.find_witness(self.common.identity.sign(asked)).await.map(Response::into_inner)
     }
 
     /// The disks that another node sees.

@@ -13,6 +13,7 @@ use peer_proto::peer::{
     ConsensusMessage, Empty, ForwardReply, ForwardRequest, HandOverRequest, Introduced, Introductions, MachineFrame,
     SnapshotChunk, VolumeFrame,
 };
+use peer_proto::peer::{FindWitnessReply, FindWitnessRequest};
 use proto::client::{
     ControlResourceReply, ControlResourceRequest, ResourceLogLine, ResourceLogRequest, ValidateReply, ValidateRequest,
 };
@@ -64,6 +65,11 @@ pub trait PeerHandler: Send + Sync + 'static {
     /// What the machine of this node offers to it.
     async fn validate(&self, _: ValidateRequest) -> ValidateReply {
         ValidateReply::default()
+    }
+
+    /// Whether this node finds the record of a witness.
+    async fn find_witness(&self, _: FindWitnessRequest) -> FindWitnessReply {
+        FindWitnessReply { problem: "it cannot reach any witness".into() }
     }
 
     /// The disks that this node sees.
@@ -258,6 +264,11 @@ impl Peer for PeerService {
     async fn validate(&self, request: Request<ValidateRequest>) -> Result<Response<ValidateReply>, Status> {
         self.caller(&request)?;
         Ok(Response::new(self.handler.validate(request.into_inner()).await))
+    }
+
+    async fn find_witness(&self, request: Request<FindWitnessRequest>) -> Result<Response<FindWitnessReply>, Status> {
+        self.caller(&request)?;
+        Ok(Response::new(self.handler.find_witness(request.into_inner()).await))
     }
 
     async fn disks(&self, request: Request<DisksRequest>) -> Result<Response<DisksReply>, Status> {

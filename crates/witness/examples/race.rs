@@ -7,7 +7,7 @@ use disk::{AskedBlocks, Order};
 use model::{Guid, NodeId, VoterId};
 use std::process::{Command, ExitCode};
 use std::sync::Arc;
-use witness::{AnyPlace, FileShare, PlaceError, SharedDisk, perform};
+use witness::{AnyPlace, FileShare, Place, PlaceError, SharedDisk, perform};
 
 const CLUSTER: Guid = Guid([7; 16]);
 /// The subcommand of `quorate` that asks disks, which is much smaller alone.
@@ -37,7 +37,9 @@ fn main() -> Result<ExitCode, Box<dyn std::error::Error>> {
         WitnessAnswer::Found { version, record } => Ok((version, record)),
         _ => Err(PlaceError::new("no record")),
     };
-    let mut known = found(perform(&mut place, WitnessStep::Find)?)?;
+    // One of the nodes is first.
+    place.write(1, Record::default(), Record::default())?;
+    let mut known = found(perform(&mut place, WitnessStep::Read)?)?;
     while known.0 < versions {
         let (version, before) = known;
         let record = Record { term: version + 1, vote: WitnessVote::Held(node) };

@@ -5,18 +5,29 @@ use crate::text::{Owner, decode, encode};
 use crate::{Place, PlaceError};
 use consensus::io::Record;
 use futures_util::TryStreamExt;
+use futures_util::future::join;
 use model::Guid;
 use object_store::aws::AmazonS3Builder;
 use object_store::azure::{AzureConfigKey, MicrosoftAzureBuilder};
 use object_store::path::Path;
-use object_store::{ClientOptions, Error, ObjectStore, ObjectStoreExt, PutMode, PutOptions, RetryConfig};
+use object_store::{
+    BackoffConfig, ClientOptions, Error, ObjectStore, ObjectStoreExt, PutMode, PutOptions, RetryConfig,
+};
 use std::fmt;
-use std::sync::Arc;
-use std::time::Duration;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 
-/// Nobody waits longer for the witness than for another election.
+/// Of one request. After that time no request is retried.
 const TIMEOUT: Duration = Duration::from_secs(3);
+/// S3 asks its clients to repeat a request that it answers with 409, 500 or 503. A lease is running out meanwhile, so the pauses are short.
+const RETRIES: usize = 3;
+const BACKOFF: BackoffConfig =
+    BackoffConfig { init_backoff: Duration::from_millis(5), max_backoff: Duration::from_millis(50), base: 2.0 };
+/// A version that was read so recently is not read again before it is replaced.
+const RECENT: Duration = Duration::from_secs(1);
+/// The object with which conditional writes are tested, beside the versions.
+const CHECK: &str = "check";
 const AZURE: &str = "core.windows.net";
 
 /// Whose storage it is.
@@ -59,14 +70,29 @@ pub struct Cloud {
     store: Arc<dyn ObjectStore>,
     directory: Path,
     runtime: Handle,
+    /// Shared by clones. It saves requests, each of which may take a tenth of a lease.
+    cache: Arc<Mutex<Cache>>,
+}
+
+#[derive(Debug)]
+struct Cache {
+    /// The latest version that was read or written.
+    version: u64,
+    /// Its record and when it was read, until the next write.
+    read: Option<(Record, Instant)>,
 }
 
 impl Cloud {
     /// As [`crate::FileShare::new`]. Calls are made on `runtime`, and wait for it: never from one of its own threads.
     pub fn new(bucket: &Bucket, cluster: Guid, number: u32, runtime: Handle) -> Result<Cloud, PlaceError> {
         let directory = Path::from(format!("quorate-{cluster}-{number}"));
-        let store = open(bucket).map_err(|error| fail(&directory, &error))?;
-        Ok(Cloud { owner: Owner { cluster, number }, store, directory, runtime })
+        let store = open(bucket, url_of(bucket)?).map_err(|error| fail(&directory, &error))?;
+        let cache = Arc::new(Mutex::new(Cache { version: 1, read: None }));
+        Ok(Cloud { owner: Owner { cluster, number }, store, directory, runtime, cache })
+    }
+
+    fn cache(&self) -> MutexGuard<'_, Cache> {
+        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn path(&self, version: u64) -> Path {
@@ -83,29 +109,80 @@ impl Cloud {
         Ok(self.store.get(path).await?.bytes().await?.to_vec())
     }
 
-    /// False: there is one.
-    async fn create(&self, path: &Path, text: &str) -> Result<bool, Error> {
+    /// False: the service refuses, because there is such an object or another node is just creating it.
+    async fn put_if_absent(&self, path: &Path, text: &str) -> Result<bool, Error> {
         let only_new = PutOptions { mode: PutMode::Create, ..PutOptions::default() };
         match self.store.put_opts(path, text.to_owned().into(), only_new).await {
             Ok(_) => Ok(true),
-            // The answer to an earlier try may have been lost: no two drafts have the same text.
-            Err(Error::AlreadyExists { .. } | Error::Precondition { .. }) => {
-                Ok(self.text(path).await? == text.as_bytes())
-            }
+            Err(Error::AlreadyExists { .. } | Error::Precondition { .. }) => Ok(false),
             Err(error) => Err(error),
         }
     }
+
+    /// False: another node has created it.
+    async fn create(&self, path: &Path, text: &str) -> Result<bool, Error> {
+        let mut retries = 0..RETRIES;
+        loop {
+            if self.put_if_absent(path, text).await? {
+                return Ok(true);
+            }
+            match self.text(path).await {
+                // A conflict (409) with a write that has failed too.
+                Err(Error::NotFound { .. }) if retries.next().is_some() => {}
+                // The answer to an earlier try may have been lost: no two drafts have the same text.
+                found => return Ok(found? == text.as_bytes()),
+            }
+        }
+    }
+
+    /// Reads the version that is probably the latest while the listing is under way.
+    async fn latest_text(&self) -> Result<Option<(u64, Vec<u8>)>, Error> {
+        let expected = self.cache().version;
+        let (latest, text) = join(self.latest(), self.text(&self.path(expected))).await;
+        Ok(match (latest?, text) {
+            (None, _) => None,
+            (Some(version), Ok(text)) if version == expected => Some((version, text)),
+            (Some(version), _) => Some((version, self.text(&self.path(version)).await?)),
+        })
+    }
+
+    fn record(&self, version: u64) -> Result<Record, PlaceError> {
+        let cached = {
+            let mut cache = self.cache();
+            cache.read.take().filter(|(_, at)| cache.version == version && at.elapsed() < RECENT)
+        };
+        if let Some((record, _)) = cached {
+            return Ok(record);
+        }
+        let path = self.path(version);
+        let text = self.runtime.block_on(self.text(&path)).map_err(|error| fail(&path, &error))?;
+        decode(self.owner, version, &text)
+    }
 }
 
-fn open(bucket: &Bucket) -> Result<Arc<dyn ObjectStore>, Error> {
+/// Of the service; `None` for Amazon's own. Whatever is set is used or refused: the key must not go to another provider.
+fn url_of(bucket: &Bucket) -> Result<Option<String>, PlaceError> {
+    let endpoint = bucket.endpoint.trim();
+    let text = match (bucket.provider, endpoint) {
+        (Provider::S3, "") => return Ok(None),
+        (Provider::Azure, "") => format!("https://{}.blob.{AZURE}", bucket.account),
+        (_, url) if url.contains("://") => url.to_owned(),
+        (Provider::S3, host) => format!("https://{host}"),
+        (Provider::Azure, domain) => format!("https://{}.blob.{domain}", bucket.account),
+    };
+    match reqwest::Url::parse(&text) {
+        Ok(url) if matches!(url.scheme(), "http" | "https") => Ok(Some(url.as_str().trim_end_matches('/').to_owned())),
+        _ => Err(PlaceError::new(format!("the endpoint {text} is not an HTTP or HTTPS URL"))),
+    }
+}
+
+fn open(bucket: &Bucket, url: Option<String>) -> Result<Arc<dyn ObjectStore>, Error> {
     // A process may have chosen already.
     #[allow(deprecated, reason = "the other one needs more tools to build")]
     drop(rustls::crypto::ring::default_provider().install_default());
-    // The node that asked asks again, with what is right by then.
-    let once = RetryConfig { max_retries: 0, ..RetryConfig::default() };
-    let is_clear = bucket.endpoint.starts_with("http://");
+    let retry = RetryConfig { backoff: BACKOFF, max_retries: RETRIES, retry_timeout: TIMEOUT };
+    let is_clear = url.as_ref().is_some_and(|url| url.starts_with("http://"));
     let client = ClientOptions::new().with_timeout(TIMEOUT).with_connect_timeout(TIMEOUT).with_allow_http(is_clear);
-    let has_url = bucket.endpoint.contains("://");
     Ok(match bucket.provider {
         Provider::S3 => {
             let (Secret::Key(secret) | Secret::Token(secret)) = &bucket.secret;
@@ -115,23 +192,19 @@ fn open(bucket: &Bucket) -> Result<Arc<dyn ObjectStore>, Error> {
                 .with_access_key_id(&bucket.account)
                 .with_secret_access_key(secret)
                 .with_client_options(client)
-                .with_retry(once);
-            if has_url {
-                store = store.with_endpoint(&bucket.endpoint);
+                .with_retry(retry);
+            if let Some(url) = url {
+                store = store.with_endpoint(url);
             }
             Arc::new(store.build()?)
         }
         Provider::Azure => {
-            let url = match &*bucket.endpoint {
-                url if has_url => url.to_owned(),
-                domain => format!("https://{}.blob.{}", bucket.account, if domain.is_empty() { AZURE } else { domain }),
-            };
             let store = MicrosoftAzureBuilder::new()
                 .with_account(&bucket.account)
                 .with_container_name(&bucket.name)
-                .with_endpoint(url)
+                .with_endpoint(url.unwrap_or_default())
                 .with_client_options(client)
-                .with_retry(once);
+                .with_retry(retry);
             Arc::new(match &bucket.secret {
                 Secret::Key(key) => store.with_access_key(key).build()?,
                 Secret::Token(token) => store.with_config(AzureConfigKey::SasKey, token).build()?,
@@ -146,24 +219,59 @@ fn fail(path: &Path, error: &Error) -> PlaceError {
 
 impl Place for Cloud {
     fn read(&mut self) -> Result<Option<(u64, Record)>, PlaceError> {
-        let found = self.runtime.block_on(async {
-            let Some(version) = self.latest().await? else { return Ok(None) };
-            Ok(Some((version, self.text(&self.path(version)).await?)))
-        });
-        let Some((version, text)) = found.map_err(|error| fail(&self.directory, &error))? else { return Ok(None) };
-        decode(self.owner, version, &text).map(|record| Some((version, record)))
+        self.cache().read = None;
+        let found = self.runtime.block_on(self.latest_text()).map_err(|error| fail(&self.directory, &error))?;
+        let Some((version, text)) = found else { return Ok(None) };
+        let record = decode(self.owner, version, &text)?;
+        *self.cache() = Cache { version, read: Some((record, Instant::now())) };
+        Ok(Some((version, record)))
     }
 
     fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, PlaceError> {
-        if version > 1 {
-            // Without the one before, others could have been deleted too.
-            let path = self.path(version - 1);
-            let text = self.runtime.block_on(self.text(&path)).map_err(|error| fail(&path, &error))?;
-            if decode(self.owner, version - 1, &text)? != before {
-                return Ok(false);
-            }
+        // Without the one before, others could have been deleted too.
+        if version > 1 && self.record(version - 1)? != before {
+            return Ok(false);
         }
+        *self.cache() = Cache { version, read: None };
         let (path, text) = (self.path(version), encode(self.owner, version, record));
         self.runtime.block_on(self.create(&path, &text)).map_err(|error| fail(&path, &error))
+    }
+
+    fn check_exclusive_create(&mut self) -> Result<(), PlaceError> {
+        let path = self.directory.clone().join(CHECK);
+        let create = || self.runtime.block_on(self.put_if_absent(&path, CHECK)).map_err(|error| fail(&path, &error));
+        match create()? && create()? {
+            true => {
+                Err(PlaceError::new("the same object can be created twice there: the service ignores If-None-Match"))
+            }
+            false => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_endpoint_is_used_or_refused() {
+        let url = |provider, endpoint: &str| {
+            let (account, name, region) = ("acme".into(), "votes".into(), String::new());
+            let secret = Secret::Key(String::new());
+            url_of(&Bucket { provider, account, name, endpoint: endpoint.into(), region, secret }).map_err(drop)
+        };
+        assert_eq!(url(Provider::S3, ""), Ok(None));
+        for (provider, endpoint, expected) in [
+            (Provider::S3, "minio.example:9000", "https://minio.example:9000"),
+            (Provider::S3, " HTTP://minio:9000/ ", "http://minio:9000"),
+            (Provider::Azure, "", "https://acme.blob.core.windows.net"),
+            (Provider::Azure, "core.chinacloudapi.cn", "https://acme.blob.core.chinacloudapi.cn"),
+            (Provider::Azure, "http://azurite:10000/acme", "http://azurite:10000/acme"),
+        ] {
+            assert_eq!(url(provider, endpoint), Ok(Some(expected.into())));
+        }
+        for wrong in ["s3://minio", "htp://minio", "http://", "minio:port", "two words"] {
+            assert_eq!(url(Provider::S3, wrong), Err(()), "{wrong}");
+        }
     }
 }

@@ -36,11 +36,20 @@ impl FileShare {
         let text = fs::read(&path).map_err(|error| fail(&path, &error))?;
         decode(self.owner, version, &text)
     }
+}
+
+/// A temporary file, removed with the value.
+struct Draft(PathBuf);
+
+impl Draft {
+    /// Only a name.
+    fn named_in(directory: &Path) -> Draft {
+        Draft(directory.join(format!("draft-{:016x}", fastrand::u64(..))))
+    }
 
     /// A new file. It also makes a client of NFS look at the directory again, which it may remember for a minute.
-    fn draft(&self, text: &str) -> Result<Draft, PlaceError> {
-        let path = self.directory.join(format!("draft-{:016x}", fastrand::u64(..)));
-        let draft = Draft(path);
+    fn create(directory: &Path, text: &str) -> Result<Draft, PlaceError> {
+        let draft = Draft::named_in(directory);
         let write = || -> std::io::Result<()> {
             let mut file = File::create_new(&draft.0)?;
             file.write_all(text.as_bytes())?;
@@ -48,10 +57,18 @@ impl FileShare {
         };
         write().map_err(|error| fail(&draft.0, &error)).map(|()| draft)
     }
-}
 
-/// Removed with the value.
-struct Draft(PathBuf);
+    /// Gives the file a second name. False: there is a file of that name.
+    fn link(&self, path: &Path) -> Result<bool, PlaceError> {
+        match rustix::fs::link(&self.0, path) {
+            Ok(()) => Ok(true),
+            // The answer to the first try may have been lost: then it is there, under both names.
+            Err(_) if fs::metadata(&self.0).is_ok_and(|metadata| metadata.nlink() == 2) => Ok(true),
+            Err(Errno::EXIST) => Ok(false),
+            Err(error) => Err(fail(path, &error.into())),
+        }
+    }
+}
 
 impl Drop for Draft {
     fn drop(&mut self) {
@@ -83,7 +100,7 @@ impl Place for FileShare {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             other => other.map_err(|error| fail(&self.directory, &error))?,
         };
-        let _look_anew = self.draft("")?;
+        let _look_anew = Draft::create(&self.directory, "")?;
         let Some(version) = latest(&self.directory).map_err(|error| fail(&self.directory, &error))? else {
             return Ok(None);
         };
@@ -100,19 +117,20 @@ impl Place for FileShare {
             // Without the one before, others could have been deleted too.
             return Ok(false);
         }
-        let draft = self.draft(&encode(self.owner, version, record))?;
-        let path = self.path(version);
-        let linked = rustix::fs::link(&draft.0, &path);
-        if let Err(error) = linked {
-            // The answer to the first try may have been lost: then it is there, under both names.
-            let is_there = fs::metadata(&draft.0).is_ok_and(|metadata| metadata.nlink() == 2);
-            match error {
-                _ if is_there => {}
-                Errno::EXIST => return Ok(false),
-                error => return Err(fail(&path, &error.into())),
-            }
+        let draft = Draft::create(&self.directory, &encode(self.owner, version, record))?;
+        if !draft.link(&self.path(version))? {
+            return Ok(false);
         }
         let sync = File::open(&self.directory).and_then(|directory| directory.sync_all());
         sync.map_err(|error| fail(&self.directory, &error)).map(|()| true)
+    }
+
+    fn check_exclusive_create(&mut self) -> Result<(), PlaceError> {
+        let (first, second) = (Draft::create(&self.share, "")?, Draft::create(&self.share, "")?);
+        let name = Draft::named_in(&self.share);
+        match (first.link(&name.0)?, second.link(&name.0)?) {
+            (true, false) => Ok(()),
+            _ => Err(PlaceError::new(format!("{}: the same file can be created twice there", self.share.display()))),
+        }
     }
 }

@@ -23,6 +23,9 @@ pub trait Place {
 
     /// Writes a version that nobody has written, after `before`. False: somebody has, or the one before is another.
     fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, PlaceError>;
+
+    /// Fails unless the place refuses to create the same thing twice: one that does not would elect two leaders. Leaves the record alone.
+    fn check_exclusive_create(&mut self) -> Result<(), PlaceError>;
 }
 
 /// Why a place cannot be used; whether something was written may be unknown.
@@ -70,9 +73,13 @@ impl Place for AnyPlace {
     fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, PlaceError> {
         self.place().write(version, before, record)
     }
+
+    fn check_exclusive_create(&mut self) -> Result<(), PlaceError> {
+        self.place().check_exclusive_create()
+    }
 }
 
-/// Does what the log wants of the witness.
+/// Does what the log wants of the witness, as far as this node can do it alone.
 pub fn perform(place: &mut dyn Place, step: WitnessStep) -> Result<WitnessAnswer, PlaceError> {
     let found = |found| match found {
         Some((version, record)) => Ok(WitnessAnswer::Found { version, record }),
@@ -81,17 +88,13 @@ pub fn perform(place: &mut dyn Place, step: WitnessStep) -> Result<WitnessAnswer
     match step {
         WitnessStep::Read => found(place.read()?),
         WitnessStep::Find => {
-            if let Some(known) = place.read()? {
-                return found(Some(known));
-            }
-            // The second time has to fail, no matter who was first: a place that lets one version be written twice elects two leaders.
-            let first = Record::default();
-            place.write(1, first, first)?;
-            if place.write(1, first, first)? {
-                return Err(PlaceError::new("the same file can be created twice there, so it cannot be a witness"));
-            }
-            found(place.read()?)
+            place.check_exclusive_create()?;
+            place.read()?.map_or(Ok(WitnessAnswer::Missing), |known| found(Some(known)))
         }
+        WitnessStep::Create(record) => match place.write(1, record, record)? {
+            true => Ok(WitnessAnswer::Written),
+            false => Err(PlaceError::new("another node has created the witness's record")),
+        },
         WitnessStep::Replace { version, before, record } => match place.write(version, before, record)? {
             true => Ok(WitnessAnswer::Written),
             false => found(place.read()?),

@@ -80,6 +80,11 @@ impl Place for SharedDisk {
         }
         self.blocks.replace(self.block(), &found.text, &encode(self.owner, version, record)).map_err(fail)
     }
+
+    /// The disk got its mark by the command that also replaces records.
+    fn check_exclusive_create(&mut self) -> Result<(), PlaceError> {
+        self.check_mark()
+    }
 }
 
 #[cfg(test)]

@@ -8,11 +8,10 @@ use crate::outcome::Reply;
 use crate::state::State;
 use api::keys::{self, Object};
 use model::{GroupId, Refused, ResourceId, Value, Win32Code, fold, say};
-use resource_types::{CAN_BE_QUORUM, CLOUD_WITNESS, DISK_ID, PHYSICAL_DISK, WITNESS_DISK};
+use resource_types::{CAN_BE_QUORUM, CLOUD_WITNESS, DISK_ID, PHYSICAL_DISK, SHARE_PATH, WITNESS_DISK};
 
 const RULE: &str = "policies 14";
 const ACCOUNT_NAME: &str = "AccountName";
-const SHARE_PATH: &str = "SharePath";
 /// With others it is the same witness.
 const CREDENTIALS: &[&str] = &["PrimaryKey", "PrimaryToken"];
 /// Their numbers are a part of the numbers of voters.

@@ -14,4 +14,6 @@ pub enum BrokenWitness {
     AnybodyCountsIt,
     /// Every node speaks for the second vote of another one (against witness 6).
     AnybodyHasSecondVotes,
+    /// A leader creates a missing record a second time (against witness 10).
+    CreatedAgain,
 }

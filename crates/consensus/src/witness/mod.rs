@@ -12,9 +12,10 @@ use raft::eraftpb;
 
 use crate::consensus::Consensus;
 use crate::convert;
-use crate::io::{ExtraStatus, Introduction, Ready, WitnessAnswer, Word};
+use crate::io::{ExtraStatus, Introduction, Ready, WitnessAnswer, WitnessStep, Word};
 pub use broken::BrokenWitness;
 use presence::Presence;
+use record::{Record, Vote};
 use seat::{Moment, Seat};
 
 /// A place that answered so lately can be relied upon for a change of the voters.
@@ -27,6 +28,10 @@ pub(crate) struct Extra {
     seat: Option<Seat>,
     /// Of a witness that is to vote.
     introduced: Option<Seat>,
+    /// The last witness whose record this voter has tried to create. It tries once: the record may have been written (witness 10).
+    created: Option<VoterId>,
+    /// The cluster knows this voter at another address, so it may be a copy (witness 11).
+    is_misplaced: bool,
     broken: BrokenWitness,
     pub(crate) presence: Presence,
 }
@@ -38,6 +43,16 @@ impl Consensus {
         if let Some(seat) = &mut self.extra.seat {
             seat.break_rules(broken);
         }
+    }
+
+    /// Whether this voter listens at another address than the cluster knows.
+    pub fn set_misplaced(&mut self, is_misplaced: bool) {
+        self.extra.is_misplaced = is_misplaced;
+    }
+
+    /// Nodes answer a candidate at its known address, where a copy does not hear them. A witness or a second vote would answer the copy too.
+    pub(crate) fn may_use_extra(&self) -> bool {
+        !self.extra.is_misplaced || self.extra.seat.is_none()
     }
 
     /// Its place is to be found, or made, before it becomes a voter. What was found before may be gone.
@@ -65,7 +80,8 @@ impl Consensus {
     pub(crate) fn extra_status(&self) -> ExtraStatus {
         let (tick, term) = (self.extra.presence.now(), self.engine.raft.term);
         let seat = self.extra.seat.as_ref();
-        let introduction = |seat: &Seat| match (seat.found_at(), seat.is_silent(tick)) {
+        let is_lost = |seat: &Seat| seat.is_missing() && self.first_record(seat.voter()).is_none();
+        let introduction = |seat: &Seat| match (seat.found_at(), seat.is_silent(tick) || is_lost(seat)) {
             (Some(at), _) => (tick < at + FOUND_TICKS).then_some(Introduction::Found),
             (None, true) => Some(Introduction::Silent),
             (None, false) => Some(Introduction::Asked),
@@ -91,9 +107,7 @@ impl Consensus {
 
     /// Keeps the messages to voters that are no nodes here: they have no connection. True if the engine has heard something.
     pub(crate) fn ask_extra(&mut self, ready: &mut Ready) -> bool {
-        if let Some(seat) = &mut self.extra.introduced {
-            ready.witness.extend(seat.find(self.extra.presence.now()));
-        }
+        self.find_introduced(ready);
         let Some(mut seat) = self.extra.seat.take() else {
             ready.messages.retain(|message| !VoterId::from_u64(message.to).is_extra());
             return false;
@@ -115,6 +129,34 @@ impl Consensus {
         is_heard
     }
 
+    fn find_introduced(&mut self, ready: &mut Ready) {
+        let Some(witness) = self.extra.introduced.as_ref().map(Seat::voter).filter(|_| self.leads()) else { return };
+        let (tick, first) = (self.extra.presence.now(), self.first_record(witness));
+        let Some(call) = self.extra.introduced.as_mut().and_then(|seat| seat.find(tick, first)) else { return };
+        if matches!(call.step, WitnessStep::Create(_)) {
+            self.extra.created = Some(witness);
+        }
+        ready.witness.push(call);
+    }
+
+    /// The record with which this leader may create the witness (witness 10).
+    fn first_record(&self, witness: VoterId) -> Option<Record> {
+        let record = Record { term: self.engine.raft.term, vote: Vote::Free(self.log_on_disk()) };
+        let may_create = self.extra.created != Some(witness) || self.extra.broken == BrokenWitness::CreatedAgain;
+        may_create.then_some(record)
+    }
+
+    /// A new campaign would discard the answer of a slow witness, and too few nodes have answered to win without it.
+    pub(crate) fn awaits_witness(&self) -> bool {
+        let presence = &self.extra.presence;
+        let Some(since) = self.extra.seat.as_ref().and_then(|seat| seat.awaited_since(presence.now())) else {
+            return false;
+        };
+        let voters = self.voters_now();
+        let answered = voters.nodes().filter(|voter| *voter == self.me || presence.heard_since(voter.as_u64(), since));
+        answered.count() <= voters.voters.len() / 2
+    }
+
     fn hear(&mut self, word: eraftpb::Message) {
         // An error means that the engine had no use for it.
         let _ = self.engine.step(word);
@@ -126,11 +168,16 @@ impl Consensus {
         let (votes, nodes) = (voters.voters.len(), voters.nodes().collect::<Vec<VoterId>>());
         let (me, log) = (self.me, self.log_on_disk());
         let presence = &mut self.extra.presence;
-        let present = nodes.iter().filter(|voter| **voter == me || presence.is_present(voter.as_u64())).count();
         let progress = self.engine.raft.prs();
         let has = |voter: &VoterId| progress.get(voter.as_u64()).map_or(0, |progress| progress.matched);
+        let leads = self.engine.raft.state == raft::StateRole::Leader;
+        if !leads {
+            presence.reset_progress();
+        }
         let mut keeps_up = |voter: &&VoterId| **voter == me || presence.keeps_up(voter.as_u64(), has(voter), log.1);
         let caught_up = nodes.iter().filter(&mut keeps_up).count();
+        let takes_part = |voter: u64| presence.is_present(voter) && !presence.is_stalled(voter);
+        let present = nodes.iter().filter(|voter| **voter == me || takes_part(voter.as_u64())).count();
         Moment {
             tick: presence.now(),
             term: self.engine.raft.term,
@@ -140,6 +187,7 @@ impl Consensus {
             nodes: nodes.len(),
             present,
             caught_up,
+            leader_silent_ticks: if nodes.contains(&me) { self.engine.raft.election_elapsed } else { 0 },
         }
     }
 

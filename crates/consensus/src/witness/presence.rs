@@ -6,6 +6,8 @@ use std::collections::BTreeMap;
 const HEARD_TICKS: u64 = 6;
 /// Who has not got on for so long, though it lacks something, holds up the others.
 const STUCK_TICKS: u64 = 10;
+/// After so long without progress, a voter that still answers is of no more use than one that is gone: its disk hangs.
+const STALLED_TICKS: u64 = 40;
 /// How much a voter may lack that gets on.
 const LACKS_MAX: u64 = 64;
 
@@ -43,6 +45,20 @@ impl Presence {
 
     pub(crate) fn is_present(&self, voter: u64) -> bool {
         self.voters.get(&voter).is_some_and(|seen| self.tick < seen.heard + HEARD_TICKS)
+    }
+
+    pub(crate) fn heard_since(&self, voter: u64, tick: u64) -> bool {
+        self.voters.get(&voter).is_some_and(|seen| seen.heard >= tick)
+    }
+
+    /// As of the last [`Presence::keeps_up`].
+    pub(crate) fn is_stalled(&self, voter: u64) -> bool {
+        self.voters.get(&voter).is_some_and(|seen| self.tick >= seen.moved + STALLED_TICKS)
+    }
+
+    /// A new leader knows nothing yet of the others' progress.
+    pub(crate) fn reset_progress(&mut self) {
+        self.voters.values_mut().for_each(|seen| seen.moved = self.tick);
     }
 
     /// `has`: the end of its log, as this leader knows it; `last`: the end of the leader's.

@@ -22,6 +22,10 @@ const SILENT_TICKS: u64 = 200;
 const WATCH_TICKS: u64 = 1_200;
 /// So long a leader that lacks its quorum is kept in office while it asks the witness.
 const KEPT_TICKS: u64 = 30;
+/// So long a candidate waits for a call to the witness: three requests of a second each, and a retry.
+const CALL_TIMEOUT_TICKS: u64 = 100;
+/// A follower that has not heard its leader for so long reads the record, so that it knows it when its election timeout ends.
+const READ_AHEAD_TICKS: usize = 5;
 
 /// Where the log and its voters stand.
 pub(crate) struct Moment {
@@ -34,9 +38,11 @@ pub(crate) struct Moment {
     pub quorum: usize,
     /// Voters that are nodes.
     pub nodes: usize,
-    /// Of them, who was heard lately, this one included; and who has all of the log, or gets on with it.
+    /// Of them, who was heard lately and is not stalled, this one included; and who has all of the log, or gets on with it.
     pub present: usize,
     pub caught_up: usize,
+    /// Of a follower that votes.
+    pub leader_silent_ticks: usize,
 }
 
 /// The engine wants the vote.
@@ -54,9 +60,13 @@ pub(crate) struct Seat {
     broken: BrokenWitness,
     /// Version and content of a witness's record, as last heard of.
     known: Option<(u64, Record)>,
-    /// It was read since the wish came.
+    /// It was read since the wish came, or since the leader fell silent before that.
     is_fresh: bool,
+    reads_ahead: bool,
+    /// The last answer said that there is no record.
+    is_missing: bool,
     under_way: Option<WitnessStep>,
+    called_at: u64,
     /// Since when it was asked without an answer, and when it last gave one.
     unanswered_since: Option<u64>,
     answered_at: u64,
@@ -83,7 +93,10 @@ impl Seat {
             broken,
             known: None,
             is_fresh: false,
+            reads_ahead: false,
+            is_missing: false,
             under_way: None,
+            called_at: 0,
             unanswered_since: None,
             answered_at: 0,
             again_at: 0,
@@ -115,6 +128,16 @@ impl Seat {
         self.unanswered_since.is_some_and(|since| tick >= since + SILENT_TICKS)
     }
 
+    pub(crate) fn is_missing(&self) -> bool {
+        self.is_missing
+    }
+
+    /// Since when the campaign runs, if it waits for a call that may still be answered.
+    pub(crate) fn awaited_since(&self, tick: u64) -> Option<u64> {
+        let is_due = self.under_way.is_some() && tick < self.called_at + CALL_TIMEOUT_TICKS;
+        self.wish.filter(|_| is_due).map(|wish| wish.since)
+    }
+
     /// What its vote is to this voter, as the leader of `term`.
     pub(crate) fn word(&self, term: u64) -> Word {
         let was_free = self.was_free;
@@ -142,7 +165,7 @@ impl Seat {
             MessageType::MsgRequestPreVote | MessageType::MsgRequestVote => {
                 let (is_real, log) = (kind == MessageType::MsgRequestVote, (message.log_term, message.index));
                 self.wish = Some(Wish { is_real, term: message.term, log, since: tick });
-                self.is_fresh = false;
+                self.is_fresh &= std::mem::take(&mut self.reads_ahead);
             }
             MessageType::MsgHeartbeat => self.heartbeats.push(message.context.clone()),
             // It has no log of its own: what it acknowledges follows from who has its vote.
@@ -158,6 +181,8 @@ impl Seat {
     pub(crate) fn answered(&mut self, tick: u64, log: LogEnd, answer: WitnessAnswer) {
         let step = self.under_way.take();
         self.gives_back = false;
+        self.is_missing = answer == WitnessAnswer::Missing;
+        let is_created = answer == WitnessAnswer::Written && matches!(step, Some(WitnessStep::Create(_)));
         let found = match (answer, step) {
             (WitnessAnswer::Written, Some(WitnessStep::Replace { version, record, .. })) => {
                 self.was_free = self.known.is_some_and(|(_, before)| matches!(before.vote, Vote::Free(_)));
@@ -179,14 +204,20 @@ impl Seat {
         }
         if found.is_some() {
             (self.unanswered_since, self.answered_at) = (None, tick);
-        } else {
+        } else if !is_created {
             self.again_at = tick + if self.is_silent(tick) { SILENT_AGAIN_TICKS } else { AGAIN_TICKS };
         }
     }
 
-    /// Before it votes: its place may be empty.
-    pub(crate) fn find(&mut self, tick: u64) -> Option<WitnessCall> {
-        self.call(tick, Some(WitnessStep::Find).filter(|_| self.known.is_none()))
+    /// Before it votes. `first`: the record to create if there is none, where that is allowed. A new record is then found like any other.
+    pub(crate) fn find(&mut self, tick: u64, first: Option<Record>) -> Option<WitnessCall> {
+        match first.filter(|_| self.is_missing && self.under_way.is_none()) {
+            Some(record) => {
+                (self.is_missing, self.again_at) = (false, tick);
+                self.call(tick, Some(WitnessStep::Create(record)))
+            }
+            None => self.call(tick, Some(WitnessStep::Find).filter(|_| self.known.is_none())),
+        }
     }
 
     /// What the engine is to hear in its name, and what is to be done at its place.
@@ -197,7 +228,7 @@ impl Seat {
             role => {
                 self.heartbeats.clear();
                 (self.lacking_since, self.is_spare) = (None, false);
-                self.campaign(now, role, &mut words)
+                self.campaign(now, role, &mut words).or_else(|| self.read_ahead(now))
             }
         };
         // The second vote of a node is nowhere to be asked for.
@@ -207,9 +238,20 @@ impl Seat {
 
     fn call(&mut self, tick: u64, wanted: Option<WitnessStep>) -> Option<WitnessCall> {
         let step = wanted.filter(|_| self.under_way.is_none() && tick >= self.again_at)?;
-        self.under_way = Some(step);
+        (self.under_way, self.called_at) = (Some(step), tick);
         self.unanswered_since.get_or_insert(tick);
         Some(WitnessCall { witness: self.voter, step })
+    }
+
+    /// Of two nodes, the follower's own lease ends within one election and two requests to a distant witness.
+    fn read_ahead(&mut self, now: &Moment) -> Option<WitnessStep> {
+        let misses_leader = now.role == StateRole::Follower && now.leader_silent_ticks >= READ_AHEAD_TICKS;
+        let reads_ahead = misses_leader && now.nodes == 2;
+        if reads_ahead && !self.reads_ahead {
+            self.is_fresh = false;
+        }
+        self.reads_ahead = reads_ahead;
+        (reads_ahead && !self.is_fresh).then_some(WitnessStep::Read)
     }
 
     fn campaign(&mut self, now: &Moment, role: StateRole, words: &mut Vec<eraftpb::Message>) -> Option<WitnessStep> {

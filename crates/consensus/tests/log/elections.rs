@@ -162,6 +162,23 @@ fn a_leader_that_needs_its_second_vote_stays() {
     cluster.wait("the other to lead", |cluster| cluster.leader() == Some(heir));
 }
 
+/// It may be a copy, and the original has the same second vote.
+#[test]
+fn a_node_at_another_address_does_not_lead_with_its_second_vote() {
+    let (mut cluster, leader) = Cluster::with_leader(&[1, 2], 7);
+    change(&mut cluster, VoterChange::AddVoter(VoterId::second(leader)));
+    cluster.wait_until_all_applied();
+    cluster.run(ELECTION_TICKS_MIN);
+    let all: Vec<VoterId> = cluster.nodes.keys().copied().collect();
+    all.into_iter().for_each(|node| cluster.crash(node));
+    cluster.start(leader);
+    cluster.node(leader).log().set_misplaced(true);
+    cluster.run(4 * ELECTION_TICKS_MAX);
+    assert_eq!(cluster.leader(), None);
+    cluster.node(leader).log().set_misplaced(false);
+    cluster.wait("it to lead", |cluster| cluster.leader() == Some(leader));
+}
+
 /// `Status::term` is what the lease rules count on: it must be on disk.
 #[test]
 fn the_term_in_the_status_is_on_disk() {

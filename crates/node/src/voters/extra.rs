@@ -65,6 +65,8 @@ pub(super) fn plan(me: VoterId, nodes: &Electorate, status: &Status, leaving: Op
                 None => return Some(VoterStep::Introduce(witness)),
                 Some((_, Introduction::Asked)) => return None,
                 Some((_, Introduction::Found)) => Some(witness),
+                // The witness before it is better than a second vote.
+                Some((_, Introduction::Silent)) if has_witness(status) && !status.extra.is_silent => return None,
                 Some((_, Introduction::Silent)) => None,
             },
         },

@@ -146,6 +146,21 @@ pub struct ForwardRequest {
     #[prost(string, tag = "441")]
     pub machine: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FindWitnessRequest {
+    /// Of the witness; its upper half is the number of the place.
+    #[prost(uint32, tag = "1")]
+    pub number: u32,
+    /// For a trial of a place that has no number yet: the id of the resource that describes it.
+    #[prost(string, tag = "2")]
+    pub resource: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FindWitnessReply {
+    /// Why the node does not find the record; empty if it does.
+    #[prost(string, tag = "1")]
+    pub problem: ::prost::alloc::string::String,
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HandOverRequest {
     /// Id of the node that is to lead.
@@ -476,6 +491,31 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorate.peer.v1.Peer", "Volumes"));
             self.inner.unary(req, path, codec).await
         }
+        /// Whether this node finds the record of a witness that is to vote. Services of functional level 2 and below do not have this call.
+        pub async fn find_witness(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindWitnessRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindWitnessReply>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorate.peer.v1.Peer/FindWitness",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorate.peer.v1.Peer", "FindWitness"));
+            self.inner.unary(req, path, codec).await
+        }
         /// A control code for the library of a resource that this node owns, by its id, or for that of a type.
         pub async fn control_resource(
             &mut self,
@@ -635,6 +675,14 @@ pub mod peer_server {
             request: tonic::Request<::proto::client::VolumesRequest>,
         ) -> std::result::Result<
             tonic::Response<::proto::client::VolumesReply>,
+            tonic::Status,
+        >;
+        /// Whether this node finds the record of a witness that is to vote. Services of functional level 2 and below do not have this call.
+        async fn find_witness(
+            &self,
+            request: tonic::Request<super::FindWitnessRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindWitnessReply>,
             tonic::Status,
         >;
         /// A control code for the library of a resource that this node owns, by its id, or for that of a type.
@@ -1099,6 +1147,49 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = VolumesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorate.peer.v1.Peer/FindWitness" => {
+                    #[allow(non_camel_case_types)]
+                    struct FindWitnessSvc<T: Peer>(pub Arc<T>);
+                    impl<T: Peer> tonic::server::UnaryService<super::FindWitnessRequest>
+                    for FindWitnessSvc<T> {
+                        type Response = super::FindWitnessReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FindWitnessRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Peer>::find_witness(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FindWitnessSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

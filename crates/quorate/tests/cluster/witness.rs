@@ -160,6 +160,37 @@ fn what_cannot_be_the_witness_is_refused_and_nothing_is_left() {
     assert_eq!(names, ["Cluster Name"]);
 }
 
+#[test]
+fn a_new_witness_that_does_not_work_leaves_the_old_one_its_vote() {
+    let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let services = found_with_short_lease(dir.path(), 2);
+    with_witness(share.path(), &services);
+    let before = services.json(1, &["quorum", "show"])["witness"].clone();
+    let mut set = crate::support::quorate();
+    set.arg("--cluster").arg(services.socket(1)).args(["quorum", "set", "--cloud", "s3://votes"]);
+    set.args(["--endpoint", "htp://127.0.0.1:1"]).env("AWS_ACCESS_KEY_ID", "id").env("AWS_SECRET_ACCESS_KEY", "key");
+    let said = crate::support::stderr(&set.env_remove("AWS_SESSION_TOKEN").output().unwrap());
+    assert!(said.contains("htp://127.0.0.1:1 is not an HTTP"), "{said}");
+    assert_eq!(services.json(1, &["quorum", "show"])["witness"], before);
+}
+
+#[test]
+fn a_quarantine_ends_when_no_other_node_is_up() {
+    let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let mut services = found_with_short_lease(dir.path(), 2);
+    with_witness(share.path(), &services);
+    services.json(1, &["cluster", "set", "QuarantineThreshold=1", "ClusterGroupWaitDelay=0"]);
+    services.node(2).end_with_everything();
+    wait_until("n2 is quarantined", DEADLINE, || {
+        services.try_json(1, &["node", "show", "n2"]).filter(|node| node["status_information"] == 2)
+    });
+    services.node(2).start();
+    wait_until("n2 follows", DEADLINE, || services.try_json(2, &["node", "list"]));
+    wait_free(share.path());
+    services.node(1).end_with_everything();
+    wait_online_at(&services, 2);
+}
+
 /// All nodes know one another's keys, so that each recognizes the others when they come back.
 fn wait_for_keys(services: &Services, nodes: usize) {
     wait_until("the keys are known", DEADLINE, || {

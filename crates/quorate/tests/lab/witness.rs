@@ -44,7 +44,7 @@ fn wait_until_it_votes(served: &Served) {
     wait::until("the witness votes", NOTICED, || (quorum(served)?["witness"]["votes"] == true).then_some(()));
 }
 
-/// Only then may the share be restored (witness 8).
+/// The test restores the share only then, which makes it the least dangerous case (witness 8).
 fn wait_until_it_is_free(served: &Served) {
     wait_until_it_votes(served);
     let share = format!("/proc/{}/root{SHARE}", served.lab.node("n1").pid().expect("it is on"));

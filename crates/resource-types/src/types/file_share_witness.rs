@@ -8,15 +8,20 @@ use model::Win32Code;
 use model::property::Range::Within;
 use model::property::row::{SWITCH, dword, text};
 
+/// The name of the type.
+pub const FILE_SHARE_WITNESS: &str = "File Share Witness";
+/// Its property with the directory.
+pub const SHARE_PATH: &str = "SharePath";
+
 pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
         dword("ArbitrationDelay", 6, Within(0, 60), "kept for old clients; has no effect").unit("s"),
         dword("ImpersonateCNO", 1, SWITCH, "kept for old clients; has no effect").read_only(),
-        text("SharePath", "the directory, by the same path on every node").required(),
+        text(SHARE_PATH, "the directory, by the same path on every node").required(),
     ],
     level: 2,
     characteristics: CAN_BE_QUORUM,
-    ..BuiltInType::new("File Share Witness", "file-share-witness", || Box::<FileShareWitness>::default())
+    ..BuiltInType::new(FILE_SHARE_WITNESS, "file-share-witness", || Box::<FileShareWitness>::default())
 };
 
 #[derive(Default)]
@@ -25,7 +30,7 @@ struct FileShareWitness;
 impl FileShareWitness {
     /// In a process of its own, because looking at a share that hangs blocks the process.
     async fn check(&self, context: &Context) -> Result<(), Failure> {
-        let path = context.start.text("SharePath");
+        let path = context.start.text(SHARE_PATH);
         let command = ProcessCommand {
             program: "/usr/bin/test".into(),
             arguments: vec!["-w".into(), path.into()],
@@ -46,7 +51,7 @@ impl FileShareWitness {
 impl ResourceType for FileShareWitness {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
-            if context.start.text("SharePath").starts_with('/') {
+            if context.start.text(SHARE_PATH).starts_with('/') {
                 return Ok(());
             }
             let message = "SharePath has to be a path that begins with /";

@@ -26,6 +26,7 @@ pub(crate) use file_share::{
     CLIENTS, MAX_USERS, OPTIONS, READ_ONLY, REMARK, SHARE_FLAGS, SHARE_NAME, STATE_DIRECTORY, folder, is_nfs,
 };
 pub use file_share::{FILE_SHARE, FILE_SHARE_ADDRESSES, FILE_SHARE_PROTOCOL, FILE_SHARE_SERVER};
+pub use file_share_witness::{FILE_SHARE_WITNESS, SHARE_PATH};
 pub use generic_service::{GENERIC_SERVICE, SERVICE_NAME, check_service_name};
 pub use ip_address::{ADDRESS_TYPES, RENEW_LEASE};
 pub use network_name::{DNS_RECORDS, NETWORK_NAME, REGISTER_DNS_RECORDS};

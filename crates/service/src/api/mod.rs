@@ -44,7 +44,8 @@ use crate::vault::Vault;
 use crate::volumes::{MissingVolumes, Volumes};
 use crate::web::Web;
 use crate::witness::Witnesses;
-use cluster_state::command::Command;
+use cluster_state::command::{ClusterCommand, Command};
+use cluster_state::outcome;
 use model::security::access::Rights;
 use model::{Incarnation, NodeId, Reason, Refusal, RequestId, Requester, Win32Code};
 use proto::{DecodeError, client as wire};
@@ -87,7 +88,7 @@ impl wire::cluster_server::Cluster for ClientApi {
         let request = request.into_inner();
         let only_at = request.only_at_event;
         let answer = match (read_execute(request, requester), only_at) {
-            (Ok((request, command)), None) => self.execute_learning(request, command).await,
+            (Ok((request, command)), None) => self.execute_checked(request, command).await,
             (Ok((request, command)), Some(event)) => self.execute_planned(request, event, command).await,
             (Err(refusal), _) => Err(refusal),
         };
@@ -243,7 +244,7 @@ impl wire::cluster_server::Cluster for ClientApi {
         self.router.events.send(crate::event::Event::HandOver(asked));
         // Where it succeeds this program ends while the question is open.
         let answer = answer.await.unwrap_or_else(|_| Err(route::shutting_down()));
-        Ok(Response::new(proto::answer::answer_to_wire(&answer.map(|()| cluster_state::outcome::Reply::Done))))
+        Ok(Response::new(proto::answer::answer_to_wire(&answer.map(|()| outcome::Reply::Done))))
     }
 
     async fn try_name_server(&self, request: Request<wire::TryNameServerRequest>) -> Reply<wire::TryNameServerReply> {
@@ -274,6 +275,13 @@ impl wire::cluster_server::Cluster for ClientApi {
 }
 
 impl ClientApi {
+    async fn execute_checked(&self, request: model::Request, command: Command) -> Result<outcome::Reply, Refusal> {
+        if let Command::Cluster(ClusterCommand::SetWitness { resource }) = &command {
+            self.try_witness(resource).await?;
+        }
+        self.execute_learning(request, command).await
+    }
+
     /// `consistency` is the raw number of the field.
     async fn published(&self, consistency: i32) -> Result<Arc<Published>, Refusal> {
         match consistency == wire::Consistency::Local as i32 {

@@ -9,8 +9,9 @@ use crate::path_size;
 use crate::published::Published;
 use crate::settings::Settings;
 use crate::witness::Witnesses;
+use cluster_state::State;
 use dns::{NameServer, Zone};
-use model::Guid;
+use model::{Guid, VoterId};
 use proto::client::Severity::{Error, Passed, Warning};
 use proto::client::{Finding, ValidateReply};
 use rustix::fs::statvfs;
@@ -19,7 +20,7 @@ use std::io::{Result, Write};
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
-use witness::{AnyPlace, Place};
+use witness::Place;
 
 /// Syncs whose middle one counts: a disk may be busy for a moment.
 const SYNCS: usize = 9;
@@ -28,14 +29,12 @@ const SYNC_BYTES: usize = 4_096;
 /// The log and two snapshots of a large cluster.
 const FREE_BYTES_MIN: u64 = 1 << 30;
 const FREE_BYTES_LEAST: u64 = 100 << 20;
-/// A share whose server is gone may never answer.
-const WITNESS_PATIENCE: Duration = Duration::from_secs(2);
 const NAME_SERVER_PATIENCE: Duration = Duration::from_secs(2);
 /// Where no cluster says how long a lease is: its default.
 const LEASE_MS: u64 = 1_000;
 
 /// A machine with what its service was told.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Machine {
     pub name: String,
     pub state_dir: PathBuf,
@@ -46,8 +45,8 @@ pub struct Machine {
     pub others: Vec<(String, String)>,
     /// From which address, and of which cluster, the others are asked whether large packets arrive.
     pub from: Option<(IpAddr, Guid)>,
-    /// Where the witness that votes has its record.
-    pub witness: Option<std::result::Result<AnyPlace, String>>,
+    /// The witness that votes, and what leads to its record.
+    pub witness: Option<(VoterId, Witnesses, State)>,
     /// Where Network Names are registered.
     pub name_server: Option<std::result::Result<NameServer, String>>,
 }
@@ -55,7 +54,7 @@ pub struct Machine {
 impl Machine {
     pub fn of(settings: &Settings, published: &Published, witnesses: &Witnesses) -> Machine {
         let state = &published.state;
-        let witness = published.status.voters.voters.iter().find_map(|voter| witnesses.place(state, *voter));
+        let witness = published.status.voters.voters.iter().find(|voter| voter.witness_place().is_some());
         let others = state.node_addresses().into_iter().filter(|(node, _)| node.0 != settings.node_id);
         Machine {
             name: settings.node_name.clone(),
@@ -63,7 +62,7 @@ impl Machine {
             lease_ms: state.members().lease_ms,
             warnings: warnings(settings, state),
             others: others.map(|(node, address)| (node_name(state, node), address)).collect(),
-            witness: witness.map(|place| place.map_err(|error| error.to_string())),
+            witness: witness.map(|voter| (*voter, witnesses.clone(), state.clone())),
             name_server: server::of_cluster(witnesses.vault(), state).transpose(),
             from: settings.cluster.instance.parse().ok().map(|instance| (settings.peer_listen.ip(), instance)),
         }
@@ -98,21 +97,22 @@ impl Machine {
 
     /// Only who reaches it can go on alone.
     async fn witness(&self) -> Option<Finding> {
-        let place = self.witness.clone()?;
-        let (check, begun) = ("witness", Instant::now());
-        let read = tokio::task::spawn_blocking(move || place?.read().map_err(|error| error.to_string()));
-        let text = match tokio::time::timeout(WITNESS_PATIENCE, read).await {
-            Ok(Ok(Ok(Some(_)))) => {
-                let ms = begun.elapsed().as_millis() as u64;
+        let (voter, witnesses, state) = self.witness.as_ref()?;
+        let (check, place) = ("witness", witnesses.place(state, *voter)?);
+        let timed_read = move || {
+            let mut place = place?;
+            place.check_exclusive_create()?;
+            let begun = Instant::now();
+            Ok(place.read()?.map(|_| begun.elapsed().as_millis() as u64))
+        };
+        let text = match witnesses.call(voter.storage, timed_read).await {
+            Ok(Some(ms)) => {
                 let text = format!("the witness answers in {ms} ms; a lease lasts {} ms", self.lease_ms);
                 let severity = if 4 * ms > self.lease_ms { Warning } else { Passed };
                 return Some(finding(severity, &self.name, check, text, ""));
             }
-            Ok(Ok(Ok(None))) => {
-                "the witness has no record here: it is another place, or the share is not mounted".into()
-            }
-            Ok(Ok(Err(error))) => format!("the witness does not answer: {error}"),
-            _ => format!("the witness does not answer within {} s", WITNESS_PATIENCE.as_secs()),
+            Ok(None) => "the witness has no record here: it is another place, or the share is not mounted".into(),
+            Err(error) => format!("the witness does not work: {error}"),
         };
         Some(finding(Error, &self.name, check, text, "quorate quorum show"))
     }

@@ -17,6 +17,7 @@ mod lease_from_sending;
 mod linearizable;
 mod no_run_without_lease;
 mod one_owner;
+mod one_witness_record;
 mod owner_by_release;
 mod persistent_state;
 mod queues;
@@ -74,6 +75,7 @@ impl Invariants {
             Box::new(equal_states::EqualStates),
             Box::new(acknowledged_writes::AcknowledgedWrites::new(kept)),
             Box::new(linearizable::Linearizable),
+            Box::new(one_witness_record::OneWitnessRecord::default()),
             Box::new(witness_rests::WitnessRests::default()),
         ])
     }

@@ -196,6 +196,11 @@ fn a_witness_that_follows_an_earlier_leader_is_caught() {
 }
 
 #[test]
+fn a_witness_that_is_created_twice_is_caught() {
+    caught_within(simulator::run::CHAOS_MS, Canary::CreateTheWitnessAgain);
+}
+
+#[test]
 fn a_second_vote_that_anybody_has_is_caught() {
     caught(Canary::AnybodyHasSecondVotes);
 }

@@ -20,10 +20,11 @@ const ELSEWHERE: &[(&str, u32, &str, &str)] = &[
     // Nothing to be kept to: the simulator does it to witnesses that nobody has.
     ("witness", 8, "crates/simulator/src/quorum_witness.rs", "fn put_back"),
     ("witness", 9, "crates/consensus/tests/log/elections.rs", "a_leader_that_needs_its_second_vote_stays"),
+    ("witness", 11, "crates/consensus/tests/log/elections.rs", "a_node_at_another_address_does_not_lead"),
 ];
 
 const PAGES: [(&str, &str, usize); 2] =
-    [("leases", "docs/decisions/0002-leases.md", 26), ("witness", "docs/decisions/0015-witness.md", 9)];
+    [("leases", "docs/decisions/0002-leases.md", 26), ("witness", "docs/decisions/0015-witness.md", 11)];
 
 fn read(path: &str) -> String {
     let root: PathBuf = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");

@@ -34,7 +34,7 @@ impl Drop for Kind {
     }
 }
 
-fn runtime() -> Handle {
+pub fn runtime() -> Handle {
     static RUNTIME: LazyLock<Runtime> =
         LazyLock::new(|| tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().unwrap());
     RUNTIME.handle().clone()

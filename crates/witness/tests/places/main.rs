@@ -1,6 +1,7 @@
 //! What every place has to do, tried on a directory, on a disk, and on servers that speak like S3 and Azure Blob Storage.
 
 mod disks;
+mod faulty_bucket;
 mod kinds;
 
 use consensus::io::{Record, WitnessAnswer, WitnessStep, WitnessVote};
@@ -38,13 +39,17 @@ fn held(node: u32, term: u64) -> Record {
 }
 
 #[test]
-fn a_new_place_begins_with_a_free_vote() {
+fn a_record_is_created_once_and_only_on_request() {
     for kind in kinds() {
         let mut place = kind.place(1);
         assert!(perform(&mut *place, WitnessStep::Read).is_err(), "nothing was ever there");
-        let first = WitnessAnswer::Found { version: 1, record: Record::default() };
-        assert_eq!(perform(&mut *place, WitnessStep::Find).unwrap(), first);
-        assert_eq!(perform(&mut *place, WitnessStep::Find).unwrap(), first);
+        for _ in 0..2 {
+            assert_eq!(perform(&mut *place, WitnessStep::Find).unwrap(), WitnessAnswer::Missing);
+        }
+        let record = Record { term: 4, vote: WitnessVote::Free((4, 90)) };
+        assert_eq!(perform(&mut *place, WitnessStep::Create(record)).unwrap(), WitnessAnswer::Written);
+        assert!(perform(&mut *place, WitnessStep::Create(Record::default())).is_err());
+        assert_eq!(perform(&mut *place, WitnessStep::Find).unwrap(), WitnessAnswer::Found { version: 1, record });
         assert!(perform(&mut *kind.place(2), WitnessStep::Read).is_err(), "each witness has its own");
     }
 }
@@ -52,7 +57,7 @@ fn a_new_place_begins_with_a_free_vote() {
 #[test]
 fn each_version_has_one_winner() {
     for kind in kinds() {
-        perform(&mut *kind.place(1), WitnessStep::Find).unwrap();
+        perform(&mut *kind.place(1), WitnessStep::Create(Record::default())).unwrap();
         let mut before = Record::default();
         for version in 2..50 {
             let race = |node: u32| {
@@ -77,7 +82,7 @@ fn each_version_has_one_winner() {
 fn what_was_deleted_is_no_new_witness() {
     for kind in kinds() {
         let mut place = kind.place(1);
-        perform(&mut *place, WitnessStep::Find).unwrap();
+        perform(&mut *place, WitnessStep::Create(Record::default())).unwrap();
         assert!(place.write(2, Record::default(), held(1, 5)).unwrap());
         kind.delete(1, 2);
         let step = WitnessStep::Replace { version: 3, before: held(1, 5), record: held(1, 6) };
@@ -95,7 +100,7 @@ fn what_was_deleted_is_no_new_witness() {
 fn a_version_that_was_written_anew_is_another_one() {
     for kind in kinds() {
         let mut place = kind.place(1);
-        perform(&mut *place, WitnessStep::Find).unwrap();
+        perform(&mut *place, WitnessStep::Create(Record::default())).unwrap();
         let (known, now) = (held(1, 5), held(2, 6));
         assert!(place.write(2, Record::default(), known).unwrap());
         kind.delete(1, 2);
@@ -109,7 +114,7 @@ fn a_version_that_was_written_anew_is_another_one() {
 fn a_server_that_is_gone_gives_no_answer() {
     for kind in kinds() {
         let mut place = kind.place(1);
-        perform(&mut *place, WitnessStep::Find).unwrap();
+        perform(&mut *place, WitnessStep::Create(Record::default())).unwrap();
         drop(kind);
         let error = perform(&mut *place, WitnessStep::Read).unwrap_err().to_string();
         assert!(error.contains("quorate-") || error.contains("/tmp"), "{error}");
@@ -121,7 +126,7 @@ fn a_server_that_is_gone_gives_no_answer() {
 fn a_damaged_record_gives_no_answer() {
     let share = tempfile::tempdir().unwrap();
     let mut place = FileShare::new(share.path(), Kind::CLUSTER, 1);
-    perform(&mut place, WitnessStep::Find).unwrap();
+    perform(&mut place, WitnessStep::Create(Record::default())).unwrap();
     let directory = std::fs::read_dir(share.path()).unwrap().next().unwrap().unwrap().path();
     let file = directory.join(format!("{:020}", 1));
     let text = std::fs::read_to_string(&file).unwrap();

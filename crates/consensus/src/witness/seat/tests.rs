@@ -4,6 +4,11 @@ use model::NodeId;
 const ME: VoterId = VoterId { node: NodeId(1), storage: 1 };
 const TERM: u64 = 5;
 
+fn follower(tick: u64, leader_silent_ticks: usize) -> Moment {
+    let (role, log) = (StateRole::Follower, (TERM, 20));
+    Moment { tick, term: TERM, role, log, quorum: 2, nodes: 2, present: 1, caught_up: 1, leader_silent_ticks }
+}
+
 /// The seat of a leader of two nodes.
 struct Bench {
     seat: Seat,
@@ -21,7 +26,7 @@ impl Bench {
         self.tick += 1;
         let log = (TERM, self.last);
         let (role, caught_up) = (StateRole::Leader, present);
-        let now = Moment { tick: self.tick, term: TERM, role, log, quorum: 2, nodes: 2, present, caught_up };
+        let now = Moment { role, log, present, caught_up, ..follower(self.tick, 0) };
         let (words, call) = self.seat.act(&now);
         let acknowledged = words.iter().filter(|word| word.get_msg_type() == MessageType::MsgAppendResponse);
         (acknowledged.map(|word| word.index).max(), call.map(|call| call.step))
@@ -75,4 +80,44 @@ fn a_leader_is_told_of_a_later_one() {
     bench.tick += KEPT_TICKS;
     assert_eq!(bench.act(1), (Some(0), None), "the word says the later term");
     assert_eq!(bench.seat.word(TERM), Word::None);
+}
+
+#[test]
+fn a_new_record_counts_only_when_it_was_found_again() {
+    let mut bench = Bench::new();
+    let first = Record { term: TERM, vote: Vote::Free((TERM, 20)) };
+    let find = |bench: &mut Bench, first| bench.seat.find(bench.tick, first).map(|call| call.step);
+    assert_eq!(find(&mut bench, Some(first)), Some(WitnessStep::Find));
+    bench.answer(WitnessAnswer::Missing);
+    assert_eq!(find(&mut bench, Some(first)), Some(WitnessStep::Create(first)));
+    bench.answer(WitnessAnswer::Written);
+    assert_eq!((bench.seat.found_at(), find(&mut bench, None)), (None, Some(WitnessStep::Find)));
+    bench.answer(WitnessAnswer::Found { version: 1, record: first });
+    assert_eq!((bench.seat.found_at(), find(&mut bench, None)), (Some(0), None));
+}
+
+#[test]
+fn a_candidate_waits_for_a_call_that_may_still_be_answered() {
+    let mut bench = Bench::new();
+    let pre_vote = Message { term: TERM + 1, log_term: TERM, index: 20, ..Message::default() };
+    bench.seat.take(7, MessageType::MsgRequestPreVote, &pre_vote);
+    bench.seat.act(&Moment { role: StateRole::PreCandidate, ..follower(7, 0) });
+    assert_eq!(bench.seat.awaited_since(6 + CALL_TIMEOUT_TICKS), Some(7));
+    assert_eq!(bench.seat.awaited_since(7 + CALL_TIMEOUT_TICKS), None);
+    bench.answer(WitnessAnswer::NoAnswer);
+    assert_eq!(bench.seat.awaited_since(8), None);
+}
+
+#[test]
+fn a_follower_reads_the_record_before_its_election_timeout_ends() {
+    let mut bench = Bench::new();
+    let step = |bench: &mut Bench, silent| bench.seat.act(&follower(0, silent)).1.map(|call| call.step);
+    assert_eq!(step(&mut bench, READ_AHEAD_TICKS - 1), None);
+    assert_eq!(step(&mut bench, READ_AHEAD_TICKS), Some(WitnessStep::Read));
+    bench.answer(WitnessAnswer::Found { version: 1, record: Record::default() });
+    assert_eq!(step(&mut bench, READ_AHEAD_TICKS + 1), None, "once for each silence");
+    let pre_vote = Message { term: TERM + 1, log_term: TERM, index: 20, ..Message::default() };
+    bench.seat.take(0, MessageType::MsgRequestPreVote, &pre_vote);
+    let (words, call) = bench.seat.act(&Moment { role: StateRole::PreCandidate, ..follower(0, 0) });
+    assert!(call.is_none() && matches!(words.as_slice(), [granted] if !granted.reject), "{words:?} {call:?}");
 }

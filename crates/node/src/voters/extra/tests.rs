@@ -132,6 +132,17 @@ fn a_witness_that_does_not_answer_is_none() {
     assert_eq!(bench.settle(&electorate(2, &[], true)), ["1 2", "1 2 w"]);
 }
 
+#[test]
+fn a_witness_votes_until_its_successor_answers() {
+    let mut bench = Bench::new(1, &[1, 2]);
+    bench.settle(&electorate(2, &[], true));
+    let moved = Electorate { witness: Some(PLACE + 1), ..electorate(2, &[], true) };
+    bench.introduced = Some((VoterId::witness(PLACE + 1, TERM), Introduction::Silent));
+    assert_eq!(bench.settle(&moved), Vec::<String>::new());
+    bench.introduced = Some((VoterId::witness(PLACE + 1, TERM), Introduction::Found));
+    assert_eq!(bench.settle(&moved), ["1 2", "1 2 w"]);
+}
+
 /// Node 2 may vote no more, and is no member at the moment. If its service follows the log, the last node never depends on the witness.
 #[test]
 fn the_last_node_depends_on_the_witness_only_if_it_has_to() {

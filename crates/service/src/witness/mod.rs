@@ -1,18 +1,26 @@
-//! The witness of the cluster: where its record lies, and the thread that goes there. It may take as long as that place does, and nothing
-//! waits for it.
+//! The witness of the cluster: where its record lies. A call there may take for ever, so each has a thread of its own.
 
-use crate::event::Events;
+mod caller;
+mod confirm;
+mod trial;
+
+pub use caller::WitnessCaller;
+
 use crate::vault::Vault;
 use ::disk::AskedBlocks;
 use cluster_state::State;
 use cluster_state::view::WitnessPlace;
-use consensus::io::{WitnessAnswer, WitnessCall};
 use model::{Guid, ResourceId, VoterId};
-use node::Input;
 use resource_host::disk_command;
-use std::sync::{Arc, Mutex, PoisonError, mpsc};
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 use tokio::runtime::Handle;
-use witness::{AnyPlace, Bucket, Cloud, FileShare, PlaceError, Provider, Secret, SharedDisk, perform};
+use tokio::sync::oneshot;
+use witness::{AnyPlace, Bucket, Cloud, FileShare, PlaceError, Provider, Secret, SharedDisk};
+
+/// Of a call that somebody waits for: a few requests of a second each.
+const CALL_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// As WSFC names one.
 const CONTAINER: &str = "msft-cloud-witness";
@@ -24,13 +32,15 @@ pub struct Witnesses {
     vault: Arc<Vault>,
     runtime: Handle,
     /// The bucket that was used last keeps its connection.
-    cloud: Arc<Mutex<Option<(Bucket, VoterId, Cloud)>>>,
+    cloud: Arc<Mutex<Option<(Bucket, u32, Cloud)>>>,
+    /// The numbers of the witnesses at which a call of [`Witnesses::call`] has timed out and not returned yet.
+    hanging: Arc<Mutex<BTreeSet<u32>>>,
 }
 
 impl Witnesses {
     /// `runtime` does what goes over the network.
     pub fn new(vault: Arc<Vault>, runtime: Handle) -> Witnesses {
-        Witnesses { vault, runtime, cloud: Arc::default() }
+        Witnesses { vault, runtime, cloud: Arc::default(), hanging: Arc::default() }
     }
 
     pub fn vault(&self) -> &Vault {
@@ -39,32 +49,57 @@ impl Witnesses {
 
     /// `None` for a voter that is no witness.
     pub fn place(&self, state: &State, witness: VoterId) -> Option<Result<AnyPlace, PlaceError>> {
-        let place = witness.witness_place()?;
+        let place = state.witness_place(witness.witness_place()?);
+        Some(self.open(state, place, witness.storage))
+    }
+
+    fn open(&self, state: &State, place: Option<WitnessPlace<'_>>, number: u32) -> Result<AnyPlace, PlaceError> {
         let cluster = state.config().cluster.instance;
-        Some(match state.witness_place(place) {
-            Some(WitnessPlace::Directory(share)) => {
-                Ok(AnyPlace::FileShare(FileShare::new(share, cluster, witness.storage)))
-            }
+        match place {
+            Some(WitnessPlace::Directory(share)) => Ok(AnyPlace::FileShare(FileShare::new(share, cluster, number))),
             Some(WitnessPlace::Cloud(resource)) => {
-                let bucket = self.bucket(state, resource);
-                bucket.and_then(|bucket| self.cloud(bucket, witness, cluster)).map(AnyPlace::Cloud)
+                self.cloud(self.bucket(state, resource)?, number, cluster).map(AnyPlace::Cloud)
             }
             Some(WitnessPlace::Disk(disk)) => {
                 let blocks = Arc::new(AskedBlocks { disk: disk.to_owned(), command: disk_command });
                 let owner = state.config().cluster.cluster_group.map_or_else(String::new, |group| group.to_string());
-                Ok(AnyPlace::Disk(SharedDisk::new(blocks, &owner, cluster, witness.storage)))
+                Ok(AnyPlace::Disk(SharedDisk::new(blocks, &owner, cluster, number)))
             }
             None => Err(PlaceError::new("this node does not know its place yet")),
-        })
+        }
     }
 
-    fn cloud(&self, bucket: Bucket, witness: VoterId, cluster: Guid) -> Result<Cloud, PlaceError> {
+    /// Does blocking `work` at the witness of this number, with a timeout. A share that hangs gets no further threads.
+    pub async fn call<T: Send + 'static>(
+        &self,
+        number: u32,
+        work: impl FnOnce() -> Result<T, PlaceError> + Send + 'static,
+    ) -> Result<T, PlaceError> {
+        let timed_out = || PlaceError::new(format!("there is no answer within {} s", CALL_TIMEOUT.as_secs()));
+        if self.hanging.lock().unwrap_or_else(PoisonError::into_inner).contains(&number) {
+            return Err(timed_out());
+        }
+        let (sender, mut answer) = oneshot::channel();
+        crate::disk::spawn("witness", move || drop(sender.send(work())));
+        if let Ok(Ok(answer)) = tokio::time::timeout(CALL_TIMEOUT, &mut answer).await {
+            return answer;
+        }
+        let hanging = Arc::clone(&self.hanging);
+        hanging.lock().unwrap_or_else(PoisonError::into_inner).insert(number);
+        self.runtime.spawn(async move {
+            drop(answer.await);
+            hanging.lock().unwrap_or_else(PoisonError::into_inner).remove(&number);
+        });
+        Err(timed_out())
+    }
+
+    fn cloud(&self, bucket: Bucket, number: u32, cluster: Guid) -> Result<Cloud, PlaceError> {
         let mut known = self.cloud.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((.., cloud)) = known.as_ref().filter(|(of, for_whom, _)| (of, for_whom) == (&bucket, &witness)) {
+        if let Some((.., cloud)) = known.as_ref().filter(|(of, for_whom, _)| (of, for_whom) == (&bucket, &number)) {
             return Ok(cloud.clone());
         }
-        let cloud = Cloud::new(&bucket, cluster, witness.storage, self.runtime.clone())?;
-        *known = Some((bucket, witness, cloud.clone()));
+        let cloud = Cloud::new(&bucket, cluster, number, self.runtime.clone())?;
+        *known = Some((bucket, number, cloud.clone()));
         Ok(cloud)
     }
 
@@ -107,44 +142,5 @@ pub fn place_in_words(state: &State, place: u16) -> String {
             }
         }
         None => String::new(),
-    }
-}
-
-type Call = (WitnessCall, Result<AnyPlace, PlaceError>);
-
-pub struct WitnessDoor {
-    witnesses: Witnesses,
-    calls: mpsc::Sender<Call>,
-}
-
-impl WitnessDoor {
-    pub fn start(witnesses: Witnesses, events: Events) -> WitnessDoor {
-        let (calls, waiting) = mpsc::channel();
-        crate::disk::spawn("witness", move || answer(&waiting, &events));
-        WitnessDoor { witnesses, calls }
-    }
-
-    pub fn ask(&self, call: WitnessCall, state: &State) {
-        if let Some(place) = self.witnesses.place(state, call.witness) {
-            drop(self.calls.send((call, place)));
-        }
-    }
-}
-
-fn answer(waiting: &mpsc::Receiver<Call>, events: &Events) {
-    let mut said = String::new();
-    while let Ok((call, place)) = waiting.recv() {
-        let answer = place.and_then(|mut place| perform(&mut place, call.step));
-        let problem = answer.as_ref().err().map(ToString::to_string).unwrap_or_default();
-        if problem != said {
-            match problem.as_str() {
-                "" => tracing::info!("the witness answers again"),
-                problem => tracing::warn!("the witness does not answer: {problem}"),
-            }
-            said = problem;
-        }
-        let answer = answer.unwrap_or(WitnessAnswer::NoAnswer);
-        tracing::debug!(step = ?call.step, ?answer, "asked the witness");
-        events.input(Input::Witness { witness: call.witness, answer });
     }
 }
