@@ -7,7 +7,7 @@
 
 use crate::node::{Node, founding_voters};
 use consensus::LogLoss;
-use model::{BootTime, NodeId, VoterId};
+use model::{BootTime, NodeId, Version, VoterId};
 
 #[derive(Default)]
 pub(crate) struct Alone {
@@ -30,6 +30,12 @@ impl Alone {
 impl Node {
     fn is_only_voter(&self) -> bool {
         self.status.voters.voters == [self.me]
+    }
+
+    /// A quarantine is meant to keep groups on better nodes, and there is none (policies 13.9).
+    pub(crate) fn is_quarantined_survivor(&self) -> bool {
+        let is_alone = || self.state.config().nodes.keys().all(|node| self.state.active_incarnation(*node).is_none());
+        self.state.quarantine_of(self.me.node).is_some() && self.state.version() >= Version::SECOND && is_alone()
     }
 
     /// It must not campaign yet.

@@ -439,12 +439,6 @@ impl Node {
         }
     }
 
-    /// A quarantine is meant to keep groups on better nodes, and there is none (policies 13.9).
-    fn is_quarantined_survivor(&self) -> bool {
-        let is_alone = || self.state.config().nodes.keys().all(|node| self.state.active_incarnation(*node).is_none());
-        self.state.quarantine_of(self.me.node).is_some() && self.state.version() >= Version::SECOND && is_alone()
-    }
-
     fn make_proposals(&mut self, now: Now, effects: &mut Effects) {
         for command in std::mem::take(&mut self.proposals) {
             // It asks again, and is taken when it keeps up (leases 19).
