@@ -1,6 +1,6 @@
 //! A node that missed more than the log keeps gets a snapshot, and is the same as the others afterwards.
 
-use crate::support::{DEADLINE, found_with_short_lease, wait_until};
+use crate::support::{DEADLINE, found, wait_until};
 use client::Client;
 use model::Value;
 use std::time::{Duration, Instant};
@@ -46,8 +46,8 @@ fn a_node_that_missed_very_much_catches_up_by_snapshot() {
     let commands =
         std::env::var("QUORATE_TEST_COMMANDS").ok().and_then(|number| number.parse().ok()).unwrap_or(COMMANDS);
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found_with_short_lease(dir.path(), 3);
-    services.node(3).end_with_everything();
+    let mut services = found(dir.path(), 3);
+    assert!(services.node(3).stop().success());
     let begun = Instant::now();
     runtime().block_on(write(&client::Endpoint::unix(services.socket(1)), commands));
     eprintln!("{commands} commands without node 3: {:?}", begun.elapsed());
