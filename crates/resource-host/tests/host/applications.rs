@@ -159,9 +159,10 @@ async fn a_flood_of_output_neither_blocks_nor_bloats_the_host() {
     let before = read_bytes(host.pid());
     eventually("the host has read 5 MB more", || read_bytes(host.pid()) > before + 5_000_000);
     let memory = std::fs::read_to_string(format!("/proc/{}/status", host.pid())).unwrap();
-    let resident = memory.lines().find_map(|line| line.strip_prefix("VmRSS:")).unwrap();
+    // Not VmRSS: that counts the pages of the program too, as many as the kernel happens to have in its cache.
+    let resident = memory.lines().find_map(|line| line.strip_prefix("RssAnon:")).unwrap();
     let resident_kb: u64 = resident.trim().trim_end_matches(" kB").parse().unwrap();
-    assert!(resident_kb < 32_000, "{resident_kb} kB");
+    assert!(resident_kb < 16_000, "{resident_kb} kB");
     assert_eq!(status(&host.report(2).await), "online");
     host.ask_stop(2, 1).await;
     assert_eq!(status(&host.report(2).await), "offline");
