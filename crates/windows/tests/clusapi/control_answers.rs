@@ -257,6 +257,8 @@ fn what_is_left_of_attempts_is_told() {
         assert!(told[2] > 0 && told[2] <= 900_000, "{told:?}");
         let of_group = numbers(&Target::Group(group).ask(CLUSCTL_GROUP_GET_FAILURE_INFO.number(), &[]));
         assert_eq!(of_group, [1, 2, 0], "the number of nodes less one");
+        // A group that is still starting cannot be taken offline.
+        wait_for_group(group, ClusterGroupOnline);
         assert!([0, ERROR_IO_PENDING.0].contains(&DestroyClusterGroup(group)));
     }
 }
