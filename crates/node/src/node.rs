@@ -1,5 +1,7 @@
 //! The node's core itself: inputs in, effects out.
 
+mod proposals;
+
 use crate::agent::Agent;
 use crate::alone::Alone;
 use crate::broken::Broken;
@@ -14,22 +16,15 @@ use crate::keeping_up::KeepingUp;
 use crate::membership_link::MembershipLink;
 use crate::requests::{Reads, Requests};
 use crate::snapshots::Snapshots;
-use crate::voters::{VoteTargets, VoterStep, holds_majority};
+use crate::voters::{VoteTargets, holds_majority};
 use crate::witness::WitnessLink;
 use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::answers::AnswersKept;
-use cluster_state::command::{
-    Command, Digest, DownCause, Entry, Form, LogCommand, MemberCommand, NodeCommand, Reports,
-};
+use cluster_state::command::{Digest, DownCause, Form, LogCommand, MemberCommand, Reports};
 use consensus::io::{EntryKind, LogEntry, Ready, Role, Snapshot, Status, Stored, Voters};
 use consensus::{Consensus, ConsensusError};
-use model::{BootTime, Incarnation, NodeId, Request, ResourceId, Version, VersionRange, VoterId};
-
-/// A join that the state does not show yet is proposed again after this.
-const JOIN_AGAIN_MS: u64 = 250;
-/// A removal or release that the state does not show yet is asked for again by the lease machine; a tick by this.
-const TICK_AGAIN_MS: u64 = 500;
+use model::{BootTime, Incarnation, NodeId, Request, ResourceId, VersionRange, VoterId};
 
 pub struct Config {
     pub me: VoterId,
@@ -356,96 +351,6 @@ impl Node {
         }
         if self.status.leader.is_some_and(|leader| leader.node == node) {
             self.consensus.hasten_election();
-        }
-    }
-
-    /// Appends to the log; false if this node does not lead.
-    fn propose(&mut self, now: Now, request: Option<Request>, command: LogCommand) -> bool {
-        let time = self.clock.now(self.state.time(), now.boot);
-        // Programs of the first level do not know them.
-        let is_known = self.state.version() >= Version::SECOND;
-        let known = request.as_ref().filter(|_| is_known);
-        let asked_ms_ago = known.map_or(0, |request| request.asked_ms_ago);
-        let requester = known.and_then(|request| request.requester.clone());
-        let (request, reason) = request.map_or((None, None), |request| (Some(request.id), request.reason));
-        let (wall, zone_offset_s) = (now.wall, now.zone_offset_s);
-        let entry = Entry { time, wall, zone_offset_s, request, asked_ms_ago, reason, requester, command };
-        self.consensus.propose(store_proto::encode_entry(&entry)).is_ok()
-    }
-
-    fn propose_or_forward(&mut self, now: Now, command: LogCommand, effects: &mut Effects) {
-        if self.is_leader() {
-            self.propose(now, None, command);
-        } else {
-            effects.forward.push(command);
-        }
-    }
-
-    /// What this node wants by itself: to form, to join, to let time pass, to change the voters.
-    fn drive(&mut self, now: Now) {
-        if self.is_leader() && self.status.own_term_committed {
-            self.drive_leader(now);
-        }
-        self.drive_hand_over(now);
-        let active = self.state.active_incarnation(self.me.node);
-        // A quarantined node waits until the state says that it may come (policies 13).
-        let kept_out = self.state.quarantine_of(self.me.node).is_some() || self.is_behind();
-        let may_join =
-            self.state.is_formed() && active.is_none() && !kept_out && !self.was_member && self.ended.is_none();
-        if may_join && self.agent.host_ready() && now.boot >= self.join_again_at {
-            self.join_again_at = now.boot.plus_ms(JOIN_AGAIN_MS);
-            self.proposals.push(LogCommand::Member(MemberCommand::Join {
-                node: self.me.node,
-                incarnation: self.incarnation,
-                release_key: self.release_key.clone(),
-                version: self.version.clone(),
-                pid: self.pid,
-                versions: self.versions,
-                ignore_persistent_state: self.ignore_persistent_state,
-            }));
-        }
-    }
-
-    fn drive_leader(&mut self, now: Now) {
-        if self.agent.is_stopping() {
-            self.pass_on_leadership(now.boot);
-        }
-        if !self.state.is_formed() {
-            if let (false, Some(form)) = (self.formed, self.form.clone()) {
-                self.formed = true;
-                self.proposals.push(LogCommand::Form(form));
-            }
-            return;
-        }
-        let time = self.clock.now(self.state.time(), now.boot);
-        if self.state.next_due().is_some_and(|due| due <= time) && now.boot >= self.tick_again_at {
-            self.tick_again_at = now.boot.plus_ms(TICK_AGAIN_MS);
-            self.proposals.push(LogCommand::Tick);
-        }
-        if self.comparing.is_due(now.boot, &self.state) {
-            self.proposals.push(LogCommand::Member(MemberCommand::Compare));
-        }
-        if self.is_quarantined_survivor() && now.boot >= self.join_again_at {
-            self.join_again_at = now.boot.plus_ms(JOIN_AGAIN_MS);
-            let clear = NodeCommand::ClearQuarantine { node: self.me.node.to_string() };
-            self.proposals.push(Command::Node(clear).into());
-        }
-        match self.votes.plan(now.boot, self.me, &self.state, &self.status) {
-            // Refused while a change is under way; asked again with the next input.
-            Some(VoterStep::Change(change)) => drop(self.consensus.propose_change(change)),
-            Some(VoterStep::TransferTo(heir)) => self.consensus.transfer_leader(heir),
-            Some(VoterStep::Introduce(witness)) => self.consensus.introduce_witness(witness),
-            None => {}
-        }
-    }
-
-    fn make_proposals(&mut self, now: Now, effects: &mut Effects) {
-        for command in std::mem::take(&mut self.proposals) {
-            // It asks again, and is taken when it keeps up (leases 19).
-            let early = matches!(&command, LogCommand::Member(MemberCommand::Join { node, .. }) if !self.keeping_up.has_caught_up(*node));
-            if !early {
-                self.propose_or_forward(now, command, effects);
-            }
         }
     }
 
