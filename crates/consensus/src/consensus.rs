@@ -11,7 +11,7 @@ use crate::convert;
 use crate::election::ElectionClock;
 use crate::error::{ChangeRefused, ConsensusError, NotLeader};
 use crate::io::{
-    EntryKind, LogEntry, Message, Persist, Ready, Role, Snapshot, Status, Stored, Vote, VoterChange, Voters, Word,
+    EntryKind, LogEntry, Message, Persist, Ready, Role, Snapshot, Status, Stored, Vote, VoterChange, Voters,
 };
 use crate::loss::{self, LogLoss};
 use crate::outbox::{Outbox, Wait};
@@ -138,7 +138,7 @@ impl Consensus {
         self.engine.tick();
         self.clock.tick();
         let timed_out = self.engine.raft.election_elapsed >= self.clock.timeout_ticks();
-        let may_campaign = || self.engine.raft.promotable() && self.may_campaign() && self.may_use_extra();
+        let may_campaign = || self.engine.raft.promotable() && self.may_campaign() && self.may_ask_extra_voter();
         if timed_out && !self.leads() && may_campaign() && !self.awaits_witness() {
             self.engine.raft.election_elapsed = 0;
             self.clock.draw();
@@ -236,8 +236,7 @@ impl Consensus {
     /// If this node leads: stop taking proposals until `to` has caught up and leads, or an election timeout has passed. Not while the
     /// majority needs a vote that `to` cannot have (witness 9).
     pub fn transfer_leader(&mut self, to: VoterId) {
-        let keeps_vote = matches!(self.extra_status().word, Word::Given { .. });
-        if self.leads() && !keeps_vote {
+        if self.leads() && !self.depends_on_extra() {
             self.flush_proposals();
             self.engine.transfer_leader(to.as_u64());
         }

@@ -12,7 +12,7 @@ use crate::output::Over;
 use crate::released::LastWords;
 use crate::renewals::{Renewal, Renewals};
 use crate::rounds::{EXTRA, Rounds, Step};
-use crate::timing::{ROUND_SPACING_MS, common_round_spacing_ms, shared_round_spacing_ms};
+use crate::timing::{ROUND_SPACING_MS, common_round_spacing_ms, shared_round_spacing_ms, unresponsive_after_ms};
 use model::{BootTime, Incarnation, NodeId, Released};
 use std::collections::BTreeMap;
 
@@ -76,6 +76,13 @@ impl Leadership {
     /// When the latest round that a quorum answered began.
     pub(crate) fn quorum_confirmed(&self) -> Option<BootTime> {
         self.rounds.completed_begun()
+    }
+
+    /// Voters that do not answer rounds. Empty without a witness or second vote, because then no vote could replace them.
+    pub(crate) fn unresponsive(&self, now: BootTime, known: &Knowledge<'_>) -> Vec<NodeId> {
+        let timeout_ms = unresponsive_after_ms(known.members.lease_ms());
+        let voters = known.view.voters.iter().copied().filter(|_| known.view.extra.is_some());
+        voters.filter(|voter| self.rounds.is_unresponsive(now, *voter, timeout_ms)).collect()
     }
 
     pub(crate) fn handle_members(&mut self, now: BootTime, members: &Members) {
@@ -232,7 +239,11 @@ impl Leadership {
     fn send_round(&mut self, now: BootTime, step: Step, view: &ConsensusView, actions: &mut Vec<Action>) {
         let last = self.rounds.number();
         let round: Round = self.rounds.take(now, step);
-        for voter in view.voters.iter().filter(|voter| !self.rounds.has_answered(**voter, round.number)) {
+        for voter in &view.voters {
+            if self.rounds.has_answered(*voter, round.number) {
+                continue;
+            }
+            self.rounds.note_sent(now, *voter);
             let answers = step == Step::Begin && last > 0 && self.rounds.has_answered(*voter, last);
             let over = if answers { Over::One } else { Over::All };
             actions.push(Action::Send(*voter, Message::Round(round), over));

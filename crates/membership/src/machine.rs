@@ -107,6 +107,8 @@ pub struct Machine {
     /// Whose grant was the last one to be taken.
     granted_by: Option<NodeId>,
     contacts: BTreeMap<NodeId, BootTime>,
+    /// As in the last [`Output::Unresponsive`].
+    unresponsive: Vec<NodeId>,
 }
 
 impl Machine {
@@ -129,6 +131,7 @@ impl Machine {
             heard_term: 0,
             granted_by: None,
             contacts: BTreeMap::new(),
+            unresponsive: Vec::new(),
         }
     }
 
@@ -157,6 +160,7 @@ impl Machine {
             self.bring_renewals(outputs);
         }
         self.lead(outputs);
+        self.report_unresponsive(outputs);
     }
 
     /// How long what arrives may wait, so that much of it is looked at together: the leader of a large cluster hears some hundred renewals each second.
@@ -457,6 +461,15 @@ impl Machine {
                     Action::ProposeReleased(released) => outputs.push(Output::ProposeReleased(released)),
                 }
             }
+        }
+    }
+
+    fn report_unresponsive(&mut self, outputs: &mut Vec<Output>) {
+        let leadership = self.leadership.as_ref();
+        let voters = leadership.map_or_else(Vec::new, |leadership| leadership.unresponsive(self.now, &self.knowledge()));
+        if voters != self.unresponsive {
+            self.unresponsive.clone_from(&voters);
+            outputs.push(Output::Unresponsive(voters));
         }
     }
 

@@ -44,4 +44,6 @@ pub enum Output {
     },
     /// Propose `Released` (leases 9), as the leader of whatever term: it stays true. Repeated until the applied state shows it.
     ProposeReleased(Released),
+    /// The voters that do not answer this leader's rounds, whenever they change (witness 1).
+    Unresponsive(Vec<NodeId>),
 }

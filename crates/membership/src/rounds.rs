@@ -6,7 +6,7 @@
 
 use crate::input::Speaks;
 use crate::message::{Round, RoundAck};
-use crate::timing::{ROUND_OVERTAKE_MS, ROUND_RESEND_MS};
+use crate::timing::{ROUND_OVERTAKE_MS, ROUND_RESEND_MS, UNANSWERED_SENDS};
 use model::{BootTime, NodeId};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -68,6 +68,8 @@ pub(crate) struct Rounds {
     answered: BTreeMap<NodeId, u64>,
     /// Per node, the last acknowledgement of a lower term, on this node's clock.
     lower: BTreeMap<NodeId, BootTime>,
+    /// Per node, since when and how often it was asked without an answer.
+    unanswered: BTreeMap<NodeId, (BootTime, u32)>,
 }
 
 /// Beyond this the oldest rounds are forgotten; at one new number per 100 ms this is six seconds without a quorum.
@@ -84,6 +86,7 @@ impl Rounds {
             last_sent: BootTime(0),
             answered: BTreeMap::new(),
             lower: BTreeMap::new(),
+            unanswered: BTreeMap::new(),
         }
     }
 
@@ -152,11 +155,23 @@ impl Rounds {
         self.answered.get(&node).is_some_and(|answered| *answered >= number)
     }
 
+    pub(crate) fn note_sent(&mut self, now: BootTime, to: NodeId) {
+        let (_, sends) = self.unanswered.entry(to).or_insert((now, 0));
+        *sends = sends.saturating_add(1);
+    }
+
+    /// The node has left several rounds unanswered for `timeout_ms`. One round alone may be unanswered because the leader itself was paused.
+    pub(crate) fn is_unresponsive(&self, now: BootTime, node: NodeId, timeout_ms: u64) -> bool {
+        let unanswered = self.unanswered.get(&node);
+        unanswered.is_some_and(|(since, sends)| *sends >= UNANSWERED_SENDS && now >= since.plus_ms(timeout_ms))
+    }
+
     /// Notes an answer. The caller has checked the sender to be a voter.
     pub(crate) fn handle_ack(&mut self, now: BootTime, from: NodeId, ack: RoundAck) {
         if ack.term != self.term || ack.number == 0 || ack.number > self.number {
             return;
         }
+        self.unanswered.remove(&from);
         let answered = self.answered.entry(from).or_insert(0);
         *answered = (*answered).max(ack.number);
         // A voter that acknowledged this term acknowledges no lower one any more, so that its earliest statement stays true.

@@ -16,6 +16,14 @@ pub(crate) const ROUND_RESEND_MS: u64 = 25;
 /// After this long a round is overtaken by the next number. Late answers to the old one still count.
 pub(crate) const ROUND_OVERTAKE_MS: u64 = 100;
 
+/// A voter is unresponsive when it has not answered so many sends of rounds, and [`unresponsive_after_ms`] have passed.
+pub(crate) const UNANSWERED_SENDS: u32 = 4;
+
+/// Early enough for a witness to replace the voter before the leader gives up its leadership, which it does after half a lease.
+pub(crate) fn unresponsive_after_ms(lease_ms: u64) -> u64 {
+    lease_ms / 5
+}
+
 /// The least time between the beginnings of two rounds.
 pub(crate) const ROUND_SPACING_MS: u64 = 10;
 

@@ -72,6 +72,8 @@ pub enum Input {
     },
     /// A host's verified last word (leases 9).
     ProposeReleased(Released),
+    /// The voters that do not answer this leader's rounds, although they may follow its log (witness 1).
+    Unresponsive(Vec<NodeId>),
     /// The task of [`crate::Effects::snapshot`] is done and on disk.
     SnapshotTaken(Snapshot),
     /// What a [`crate::ComparisonTask`] came to.

@@ -189,8 +189,8 @@ impl Node {
     }
 
     /// Whether this node listens at another address than the cluster knows.
-    pub fn set_misplaced(&mut self, is_misplaced: bool) {
-        self.consensus.set_misplaced(is_misplaced);
+    pub fn set_address_mismatch(&mut self, has_address_mismatch: bool) {
+        self.consensus.set_address_mismatch(has_address_mismatch);
     }
 
     pub fn state(&self) -> &State {
@@ -252,6 +252,7 @@ impl Node {
                 }
             }
             Input::ProposeReleased(released) => self.proposals.push(released_command(released)),
+            Input::Unresponsive(voters) => self.consensus.set_unresponsive(voters),
             Input::SnapshotTaken(snapshot) => {
                 let upto = self.snapshots.taken(snapshot.index, snapshot.data.len() as u64);
                 self.consensus.offer_snapshot(snapshot);

@@ -482,6 +482,7 @@ impl Thread {
                 let silent_ms = u32::try_from(silent_ms).unwrap_or(u32::MAX);
                 self.events.input(node::Input::ProposeDown { silent_ms, term, node, incarnation, restarted });
             }
+            Output::Unresponsive(voters) => self.events.input(node::Input::Unresponsive(voters)),
             Output::ProposeReleased(released) => self.events.input(node::Input::ProposeReleased(released)),
         }
     }

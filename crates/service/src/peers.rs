@@ -228,8 +228,8 @@ impl EventLoop {
         self.peers.follow_votes(self.node.status());
         let state = self.node.state();
         if self.peers.update(state) {
-            let is_misplaced = self.peers.known_elsewhere(state).is_some();
-            self.node.set_misplaced(is_misplaced);
+            let has_address_mismatch = self.peers.known_elsewhere(state).is_some();
+            self.node.set_address_mismatch(has_address_mismatch);
             self.tell_ways();
         }
         self.follow_own_addresses();

@@ -258,7 +258,7 @@ fn start(opened: Opened, runtime: &Runtime, events: Events, stop: StopRequests) 
     let me = (life.me.node, life.settings.peer_listen);
     let mut peers = Peers::new(me, &life.founders(), forwarder, runtime.handle().clone(), events.clone());
     peers.update(node.state());
-    node.set_misplaced(peers.known_elsewhere(node.state()).is_some());
+    node.set_address_mismatch(peers.known_elsewhere(node.state()).is_some());
     let logs = ResourceLogs::start(&life.settings.state_dir, router.latest.clone());
     let (told, on) = (events.clone(), runtime.handle().clone());
     let host = match (life.host_settings(logs.clone(), controls, descriptions), host) {

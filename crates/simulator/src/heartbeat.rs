@@ -149,6 +149,7 @@ impl World {
                 self.tell(&Fact::RemovalProposed { by: node, term, node: silent, incarnation });
                 self.tell_loop(node, Input::ProposeDown { silent_ms: 0, term, node: silent, incarnation, restarted });
             }
+            Output::Unresponsive(voters) => self.tell_loop(node, Input::Unresponsive(voters)),
             Output::ProposeReleased(released) => self.tell_loop(node, Input::ProposeReleased(released)),
         }
     }

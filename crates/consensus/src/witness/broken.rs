@@ -16,4 +16,10 @@ pub enum BrokenWitness {
     AnybodyHasSecondVotes,
     /// A leader creates a missing record a second time (against witness 10).
     CreatedAgain,
+    /// A leader does not ask for the vote while a voter whose disk hangs still answers (against witness 1).
+    StalledVotersCount,
+    /// Nor while a voter follows the log and answers no round (against witness 1).
+    UnresponsiveVotersCount,
+    /// A candidate campaigns again while its call to the witness is under way (against witness 12).
+    CandidatesDoNotWait,
 }

@@ -7,7 +7,7 @@ mod presence;
 pub mod record;
 mod seat;
 
-use model::VoterId;
+use model::{NodeId, VoterId};
 use raft::eraftpb;
 
 use crate::consensus::Consensus;
@@ -31,7 +31,9 @@ pub(crate) struct Extra {
     /// The last witness whose record this voter has tried to create. It tries once: the record may have been written (witness 10).
     created: Option<VoterId>,
     /// The cluster knows this voter at another address, so it may be a copy (witness 11).
-    is_misplaced: bool,
+    has_address_mismatch: bool,
+    /// Voters that do not answer the rounds of the leases.
+    unresponsive: Vec<NodeId>,
     broken: BrokenWitness,
     pub(crate) presence: Presence,
 }
@@ -46,13 +48,25 @@ impl Consensus {
     }
 
     /// Whether this voter listens at another address than the cluster knows.
-    pub fn set_misplaced(&mut self, is_misplaced: bool) {
-        self.extra.is_misplaced = is_misplaced;
+    pub fn set_address_mismatch(&mut self, has_address_mismatch: bool) {
+        self.extra.has_address_mismatch = has_address_mismatch;
     }
 
     /// Nodes answer a candidate at its known address, where a copy does not hear them. A witness or a second vote would answer the copy too.
-    pub(crate) fn may_use_extra(&self) -> bool {
-        !self.extra.is_misplaced || self.extra.seat.is_none()
+    pub(crate) fn may_ask_extra_voter(&self) -> bool {
+        !self.extra.has_address_mismatch || self.extra.seat.is_none()
+    }
+
+    /// These voters do not answer this leader's rounds, as when a firewall drops UDP. They count as absent, however well they follow the log.
+    pub fn set_unresponsive(&mut self, voters: Vec<NodeId>) {
+        self.extra.unresponsive = voters;
+    }
+
+    /// No other node could be elected: this leader's majority needs the extra vote, which it has or is asking for (witness 9).
+    pub(crate) fn depends_on_extra(&self) -> bool {
+        let (tick, term) = (self.extra.presence.now(), self.engine.raft.term);
+        let depends = |seat: &Seat| matches!(seat.word(term), Word::Given { .. }) || seat.is_asking(tick);
+        self.extra.seat.as_ref().is_some_and(depends)
     }
 
     /// Its place is to be found, or made, before it becomes a voter. What was found before may be gone.
@@ -148,6 +162,9 @@ impl Consensus {
 
     /// A new campaign would discard the answer of a slow witness, and too few nodes have answered to win without it.
     pub(crate) fn awaits_witness(&self) -> bool {
+        if self.extra.broken == BrokenWitness::CandidatesDoNotWait {
+            return false;
+        }
         let presence = &self.extra.presence;
         let Some(since) = self.extra.seat.as_ref().and_then(|seat| seat.awaited_since(presence.now())) else {
             return false;
@@ -166,27 +183,34 @@ impl Consensus {
     fn moment(&mut self) -> Moment {
         let voters = self.voters_now();
         let (votes, nodes) = (voters.voters.len(), voters.nodes().collect::<Vec<VoterId>>());
-        let (me, log) = (self.me, self.log_on_disk());
-        let presence = &mut self.extra.presence;
+        let (me, log, leads, quorum) = (self.me, self.log_on_disk(), self.leads(), votes / 2 + 1);
+        let Extra { presence, unresponsive, broken, .. } = &mut self.extra;
         let progress = self.engine.raft.prs();
         let has = |voter: &VoterId| progress.get(voter.as_u64()).map_or(0, |progress| progress.matched);
-        let leads = self.engine.raft.state == raft::StateRole::Leader;
         if !leads {
             presence.reset_progress();
         }
-        let mut keeps_up = |voter: &&VoterId| **voter == me || presence.keeps_up(voter.as_u64(), has(voter), log.1);
-        let caught_up = nodes.iter().filter(&mut keeps_up).count();
-        let takes_part = |voter: u64| presence.is_present(voter) && !presence.is_stalled(voter);
-        let present = nodes.iter().filter(|voter| **voter == me || takes_part(voter.as_u64())).count();
+        let keeps_up = |voter: &VoterId| *voter == me || presence.keeps_up(voter.as_u64(), has(voter), log.1);
+        let mut caught_up: Vec<VoterId> = nodes.iter().copied().filter(keeps_up).collect();
+        let is_stalled = |voter: u64| presence.is_stalled(voter) && *broken != BrokenWitness::StalledVotersCount;
+        let takes_part = |voter: &VoterId| presence.is_present(voter.as_u64()) && !is_stalled(voter.as_u64());
+        let mut present: Vec<VoterId> = nodes.iter().copied().filter(|voter| *voter == me || takes_part(voter)).collect();
+        // Where the extra vote cannot make up for them, another node may do better as the leader.
+        let responds = |voter: &VoterId| !unresponsive.contains(&voter.node);
+        let can_replace = present.iter().filter(|voter| responds(voter)).count() + 1 >= quorum;
+        if leads && can_replace && *broken != BrokenWitness::UnresponsiveVotersCount {
+            present.retain(responds);
+            caught_up.retain(responds);
+        }
         Moment {
             tick: presence.now(),
             term: self.engine.raft.term,
             role: self.engine.raft.state,
             log,
-            quorum: votes / 2 + 1,
+            quorum,
             nodes: nodes.len(),
-            present,
-            caught_up,
+            present: present.len(),
+            caught_up: caught_up.len(),
             leader_silent_ticks: if nodes.contains(&me) { self.engine.raft.election_elapsed } else { 0 },
         }
     }

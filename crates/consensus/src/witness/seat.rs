@@ -138,6 +138,11 @@ impl Seat {
         self.wish.filter(|_| is_due).map(|wish| wish.since)
     }
 
+    /// This leader lacks a majority of nodes, and the witness may still answer.
+    pub(crate) fn is_asking(&self, tick: u64) -> bool {
+        self.voter.second_of().is_none() && self.lacking_since.is_some_and(|since| tick < since + CALL_TIMEOUT_TICKS)
+    }
+
     /// What its vote is to this voter, as the leader of `term`.
     pub(crate) fn word(&self, term: u64) -> Word {
         let was_free = self.was_free;

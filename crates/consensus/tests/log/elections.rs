@@ -172,10 +172,10 @@ fn a_node_at_another_address_does_not_lead_with_its_second_vote() {
     let all: Vec<VoterId> = cluster.nodes.keys().copied().collect();
     all.into_iter().for_each(|node| cluster.crash(node));
     cluster.start(leader);
-    cluster.node(leader).log().set_misplaced(true);
+    cluster.node(leader).log().set_address_mismatch(true);
     cluster.run(4 * ELECTION_TICKS_MAX);
     assert_eq!(cluster.leader(), None);
-    cluster.node(leader).log().set_misplaced(false);
+    cluster.node(leader).log().set_address_mismatch(false);
     cluster.wait("it to lead", |cluster| cluster.leader() == Some(leader));
 }
 

@@ -3,6 +3,7 @@
 use crate::bench::{Bench, L, node};
 use membership::Broken;
 use membership::input::{ExtraVoter, Speaks};
+use membership::output::Output;
 use model::VoterId;
 
 /// Node 1 of two, with one more voter.
@@ -68,4 +69,23 @@ fn a_second_vote_says_no_more_than_its_node() {
     bench.apply_own_term();
     assert!(bench.machine.quorum_confirmed().is_some());
     assert!(bench.machine.lease().is_some());
+}
+
+#[test]
+fn a_voter_that_answers_no_round_is_reported_until_it_answers() {
+    let mut bench = bench(VoterId::witness(1, 1));
+    let reported = |bench: &Bench| {
+        bench.outputs.iter().rev().find_map(|output| match output {
+            Output::Unresponsive(voters) => Some(voters.clone()),
+            _ => None,
+        })
+    };
+    bench.lead(2);
+    bench.apply_own_term();
+    bench.pass(L / 5 - 1);
+    assert_eq!(reported(&bench), None);
+    bench.pass(50);
+    assert_eq!(reported(&bench), Some(vec![node(2)]));
+    bench.ack_latest(2);
+    assert_eq!(reported(&bench), Some(Vec::new()));
 }

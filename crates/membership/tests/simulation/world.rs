@@ -401,6 +401,7 @@ impl World {
                 self.trace(|| format!("node {node} wants {gone} {incarnation} down"));
                 self.at(delay, Event::Propose { node, term, command: Command::Down(gone, incarnation) });
             }
+            Output::Unresponsive(_) => {}
             Output::ProposeReleased(released) => {
                 let command = Command::Released(released.node, released.incarnation);
                 let delay = self.shell_delay(3_000);
