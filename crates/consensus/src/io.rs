@@ -3,7 +3,7 @@
 //! The contract of the caller is in the types: a message that must wait for the disk is not handed out before
 //! `Consensus::persisted` was called for its batch (Raft 5.2, 5.3: persist before answering).
 
-pub use crate::witness::record::{Record, Vote as WitnessVote};
+pub use crate::witness::record::{LogEnd, Record, Vote as WitnessVote};
 
 use bytes::Bytes;
 use model::VoterId;
@@ -118,6 +118,8 @@ pub enum WitnessStep {
     /// Write this version of the record, if there is none of that number yet, and the one before is still `before`: an older copy of the
     /// place may have been put back meanwhile.
     Replace { version: u64, before: Record, record: Record },
+    /// Note that the log is committed up to here: a free vote is then read as free after this entry (witness 8).
+    Advance(LogEnd),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

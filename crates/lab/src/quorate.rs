@@ -269,6 +269,7 @@ pub fn witness_is_free(share: &Path) -> bool {
         entries.filter_map(|entry| Some(entry.ok()?.path())).filter(|path| !path.to_string_lossy().contains("draft"))
     };
     let changed = |path: &PathBuf| std::fs::metadata(path).and_then(|metadata| metadata.modified()).ok();
-    let latest = paths(share).max_by_key(changed).and_then(|witness| paths(&witness).max());
+    let is_version = |path: &PathBuf| path.to_string_lossy().ends_with(|last: char| last.is_ascii_digit());
+    let latest = paths(share).max_by_key(changed).and_then(|witness| paths(&witness).filter(is_version).max());
     latest.is_none_or(|record| std::fs::read_to_string(record).is_ok_and(|text| text.contains("free_after")))
 }

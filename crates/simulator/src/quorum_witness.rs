@@ -37,6 +37,10 @@ impl QuorumWitness {
                 WitnessAnswer::Written
             }
             (WitnessStep::Create(_), Some(_)) => WitnessAnswer::NoAnswer,
+            (WitnessStep::Advance(committed), Some((version, record))) => {
+                self.records.insert(call.witness, (version, record.advanced_to(committed)));
+                WitnessAnswer::Written
+            }
             (WitnessStep::Replace { version, before, record }, Some(known)) if (version - 1, before) == known => {
                 self.records.insert(call.witness, (version, record));
                 WitnessAnswer::Written

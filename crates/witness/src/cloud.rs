@@ -1,11 +1,11 @@
 //! A bucket of S3, or of what speaks like it, or a container of Azure Blob Storage. Each version is an object of its own, made under the
 //! condition that there is none; none is written again or deleted.
 
-use crate::text::{Owner, decode, encode};
+use crate::text::{COMMITTED, Owner, advanced, decode, encode, encode_committed};
 use crate::{Place, PlaceError};
-use consensus::io::Record;
+use consensus::io::{LogEnd, Record};
 use futures_util::TryStreamExt;
-use futures_util::future::join;
+use futures_util::future::{join, try_join};
 use model::Guid;
 use object_store::aws::AmazonS3Builder;
 use object_store::azure::{AzureConfigKey, MicrosoftAzureBuilder};
@@ -107,6 +107,13 @@ impl Cloud {
 
     async fn text(&self, path: &Path) -> Result<Vec<u8>, Error> {
         Ok(self.store.get(path).await?.bytes().await?.to_vec())
+    }
+
+    async fn committed_text(&self) -> Result<Option<Vec<u8>>, Error> {
+        match self.text(&self.directory.clone().join(COMMITTED)).await {
+            Err(Error::NotFound { .. }) => Ok(None),
+            found => found.map(Some),
+        }
     }
 
     /// False: the service refuses, because there is such an object or another node is just creating it.
@@ -220,21 +227,28 @@ fn fail(path: &Path, error: &Error) -> PlaceError {
 impl Place for Cloud {
     fn read(&mut self) -> Result<Option<(u64, Record)>, PlaceError> {
         self.cache().read = None;
-        let found = self.runtime.block_on(self.latest_text()).map_err(|error| fail(&self.directory, &error))?;
-        let Some((version, text)) = found else { return Ok(None) };
+        let found = self.runtime.block_on(try_join(self.latest_text(), self.committed_text()));
+        let (latest, committed) = found.map_err(|error| fail(&self.directory, &error))?;
+        let Some((version, text)) = latest else { return Ok(None) };
         let record = decode(self.owner, version, &text)?;
         *self.cache() = Cache { version, read: Some((record, Instant::now())) };
-        Ok(Some((version, record)))
+        Ok(Some((version, advanced(self.owner, record, committed.as_deref()))))
     }
 
     fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, PlaceError> {
         // Without the one before, others could have been deleted too.
-        if version > 1 && self.record(version - 1)? != before {
+        if version > 1 && !self.record(version - 1)?.is_seen_as(before) {
             return Ok(false);
         }
         *self.cache() = Cache { version, read: None };
         let (path, text) = (self.path(version), encode(self.owner, version, record));
         self.runtime.block_on(self.create(&path, &text)).map_err(|error| fail(&path, &error))
+    }
+
+    fn advance(&mut self, committed: LogEnd) -> Result<(), PlaceError> {
+        let path = self.directory.clone().join(COMMITTED);
+        let written = self.runtime.block_on(self.store.put(&path, encode_committed(self.owner, committed).into()));
+        written.map(drop).map_err(|error| fail(&path, &error))
     }
 
     fn check_exclusive_create(&mut self) -> Result<(), PlaceError> {

@@ -2,9 +2,9 @@
 //! is never written again: `link` fails where there is one, also on NFS. None is ever deleted, for a node that was frozen meanwhile would take
 //! its name for a new one; there are a few for each loss of a node.
 
-use crate::text::{Owner, decode, encode};
+use crate::text::{COMMITTED, Owner, advanced, decode, encode, encode_committed};
 use crate::{Place, PlaceError};
-use consensus::io::Record;
+use consensus::io::{LogEnd, Record};
 use model::Guid;
 use rustix::io::Errno;
 use std::fs::{self, File};
@@ -104,7 +104,12 @@ impl Place for FileShare {
         let Some(version) = latest(&self.directory).map_err(|error| fail(&self.directory, &error))? else {
             return Ok(None);
         };
-        self.record(version).map(|record| Some((version, record)))
+        let path = self.directory.join(COMMITTED);
+        let committed = match fs::read(&path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => None,
+            other => Some(other.map_err(|error| fail(&path, &error))?),
+        };
+        Ok(Some((version, advanced(self.owner, self.record(version)?, committed.as_deref()))))
     }
 
     fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, PlaceError> {
@@ -113,7 +118,7 @@ impl Place for FileShare {
                 Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(fail(&self.directory, &error)),
                 _ => {}
             }
-        } else if self.record(version - 1)? != before {
+        } else if !self.record(version - 1)?.is_seen_as(before) {
             // Without the one before, others could have been deleted too.
             return Ok(false);
         }
@@ -123,6 +128,12 @@ impl Place for FileShare {
         }
         let sync = File::open(&self.directory).and_then(|directory| directory.sync_all());
         sync.map_err(|error| fail(&self.directory, &error)).map(|()| true)
+    }
+
+    fn advance(&mut self, committed: LogEnd) -> Result<(), PlaceError> {
+        let draft = Draft::create(&self.directory, &encode_committed(self.owner, committed))?;
+        let path = self.directory.join(COMMITTED);
+        fs::rename(&draft.0, &path).map_err(|error| fail(&path, &error))
     }
 
     fn check_exclusive_create(&mut self) -> Result<(), PlaceError> {

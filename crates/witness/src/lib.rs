@@ -13,7 +13,7 @@ pub use cloud::{Bucket, Cloud, Provider, Secret};
 pub use file_share::FileShare;
 pub use shared_disk::SharedDisk;
 
-use consensus::io::{Record, WitnessAnswer, WitnessStep};
+use consensus::io::{LogEnd, Record, WitnessAnswer, WitnessStep};
 use std::fmt;
 
 /// Each call may take as long as the place does: never on a thread that others wait for.
@@ -23,6 +23,9 @@ pub trait Place {
 
     /// Writes a version that nobody has written, after `before`. False: somebody has, or the one before is another.
     fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, PlaceError>;
+
+    /// Has later reads advance a free vote to this entry. Takes no more space each time. A late write may take the record back to an earlier call.
+    fn advance(&mut self, committed: LogEnd) -> Result<(), PlaceError>;
 
     /// Fails unless the place refuses to create the same thing twice: one that does not would elect two leaders. Leaves the record alone.
     fn check_exclusive_create(&mut self) -> Result<(), PlaceError>;
@@ -74,6 +77,10 @@ impl Place for AnyPlace {
         self.place().write(version, before, record)
     }
 
+    fn advance(&mut self, committed: LogEnd) -> Result<(), PlaceError> {
+        self.place().advance(committed)
+    }
+
     fn check_exclusive_create(&mut self) -> Result<(), PlaceError> {
         self.place().check_exclusive_create()
     }
@@ -95,6 +102,7 @@ pub fn perform(place: &mut dyn Place, step: WitnessStep) -> Result<WitnessAnswer
             true => Ok(WitnessAnswer::Written),
             false => Err(PlaceError::new("another node has created the witness's record")),
         },
+        WitnessStep::Advance(committed) => place.advance(committed).map(|()| WitnessAnswer::Written),
         WitnessStep::Replace { version, before, record } => match place.write(version, before, record)? {
             true => Ok(WitnessAnswer::Written),
             false => found(place.read()?),

@@ -3,7 +3,7 @@
 
 use crate::text::{Owner, encode, parse};
 use crate::{Place, PlaceError};
-use consensus::io::Record;
+use consensus::io::{LogEnd, Record};
 use disk::{Blocks, blocks::mark};
 use model::Guid;
 use std::sync::Arc;
@@ -79,6 +79,16 @@ impl Place for SharedDisk {
             Some(_) => {}
         }
         self.blocks.replace(self.block(), &found.text, &encode(self.owner, version, record)).map_err(fail)
+    }
+
+    /// As the next version, which takes no more space here. A node that has just replaced the record has done more than this.
+    fn advance(&mut self, committed: LogEnd) -> Result<(), PlaceError> {
+        match self.read()? {
+            Some((version, record)) if record.advanced_to(committed) != record => {
+                self.write(version + 1, record, record.advanced_to(committed)).map(drop)
+            }
+            _ => Ok(()),
+        }
     }
 
     /// The disk got its mark by the command that also replaces records.

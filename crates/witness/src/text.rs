@@ -1,7 +1,7 @@
 //! A record as text: a line with a checksum of the rest, and JSON that people can read.
 
 use crate::PlaceError;
-use consensus::io::{Record, WitnessVote};
+use consensus::io::{LogEnd, Record, WitnessVote};
 use model::{Guid, NodeId, VoterId};
 use serde::{Deserialize, Serialize};
 
@@ -52,6 +52,22 @@ pub(crate) fn decode(owner: Owner, version: u64, text: &[u8]) -> Result<Record, 
     match parse(text).map_err(damaged)? {
         (of, known, record) if (of, known) == (owner, version) => Ok(record),
         _ => Err(damaged("is that of another witness".into())),
+    }
+}
+
+/// The file or object beside the versions that says how far the log is committed. Unlike them it is overwritten.
+pub(crate) const COMMITTED: &str = "committed";
+
+/// The text of [`COMMITTED`]: a free record with a version that no record has.
+pub(crate) fn encode_committed(owner: Owner, committed: LogEnd) -> String {
+    encode(owner, 0, Record::default().advanced_to(committed))
+}
+
+/// `committed`: the text of [`COMMITTED`]. One that is damaged counts as missing: the record alone is safe, and the leader writes another.
+pub(crate) fn advanced(owner: Owner, record: Record, committed: Option<&[u8]>) -> Record {
+    match committed.map(|text| decode(owner, 0, text)) {
+        Some(Ok(Record { vote: WitnessVote::Free(end), .. })) => record.advanced_to(end),
+        _ => record,
     }
 }
 

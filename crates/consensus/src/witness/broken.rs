@@ -22,4 +22,6 @@ pub enum BrokenWitness {
     UnresponsiveVotersCount,
     /// A candidate campaigns again while its call to the witness is under way (against witness 12).
     CandidatesDoNotWait,
+    /// The record stays behind the log (against witness 8).
+    NeverAdvanced,
 }

@@ -184,6 +184,8 @@ impl Consensus {
         let voters = self.voters_now();
         let (votes, nodes) = (voters.voters.len(), voters.nodes().collect::<Vec<VoterId>>());
         let (me, log, leads, quorum) = (self.me, self.log_on_disk(), self.leads(), votes / 2 + 1);
+        let commit_index = self.engine.raft.raft_log.committed;
+        let committed = (self.term_at(commit_index).unwrap_or_default(), commit_index);
         let Extra { presence, unresponsive, broken, .. } = &mut self.extra;
         let progress = self.engine.raft.prs();
         let has = |voter: &VoterId| progress.get(voter.as_u64()).map_or(0, |progress| progress.matched);
@@ -207,6 +209,7 @@ impl Consensus {
             term: self.engine.raft.term,
             role: self.engine.raft.state,
             log,
+            committed,
             quorum,
             nodes: nodes.len(),
             present: present.len(),

@@ -50,6 +50,22 @@ impl Record {
         Record { vote: Vote::Free(log), ..self }
     }
 
+    /// A free vote goes to no candidate that lacks this committed entry (witness 8).
+    pub fn advanced_to(self, committed: LogEnd) -> Record {
+        match self.vote {
+            Vote::Free(end) => Record { vote: Vote::Free(end.max(committed)), ..self },
+            Vote::Held(_) => self,
+        }
+    }
+
+    /// Whether a node that has read `seen` has read this version, advanced or not.
+    pub fn is_seen_as(self, seen: Record) -> bool {
+        match seen.vote {
+            Vote::Free(end) => self.advanced_to(end) == seen,
+            Vote::Held(_) => self == seen,
+        }
+    }
+
     pub fn is_held_by(self, voter: VoterId) -> bool {
         self.vote == Vote::Held(voter)
     }

@@ -20,6 +20,8 @@ const SILENT_AGAIN_TICKS: u64 = 100;
 const SILENT_TICKS: u64 = 200;
 /// How often a leader looks whether the witness would answer.
 const WATCH_TICKS: u64 = 1_200;
+/// How often it advances the record while there are changes: at least once a minute, also with the longest ticks.
+const ADVANCE_TICKS: u64 = 500;
 /// So long a leader that lacks its quorum is kept in office while it asks the witness.
 const KEPT_TICKS: u64 = 30;
 /// So long a candidate waits for a call to the witness: three requests of a second each, and a retry.
@@ -34,6 +36,8 @@ pub(crate) struct Moment {
     pub role: StateRole,
     /// What is on this voter's disk.
     pub log: LogEnd,
+    /// The last entry that is known to be committed.
+    pub committed: LogEnd,
     /// A majority of all voters.
     pub quorum: usize,
     /// Voters that are nodes.
@@ -63,6 +67,8 @@ pub(crate) struct Seat {
     /// It was read since the wish came, or since the leader fell silent before that.
     is_fresh: bool,
     reads_ahead: bool,
+    /// It was found, and no plain read has shown yet how fast it answers.
+    is_untimed: bool,
     /// The last answer said that there is no record.
     is_missing: bool,
     under_way: Option<WitnessStep>,
@@ -94,6 +100,7 @@ impl Seat {
             known: None,
             is_fresh: false,
             reads_ahead: false,
+            is_untimed: false,
             is_missing: false,
             under_way: None,
             called_at: 0,
@@ -187,7 +194,12 @@ impl Seat {
         let step = self.under_way.take();
         self.gives_back = false;
         self.is_missing = answer == WitnessAnswer::Missing;
-        let is_created = answer == WitnessAnswer::Written && matches!(step, Some(WitnessStep::Create(_)));
+        self.is_untimed = step == Some(WitnessStep::Find);
+        // The record is read at once after these.
+        let is_read_next = match step {
+            Some(WitnessStep::Create(_)) => answer == WitnessAnswer::Written,
+            step => matches!(step, Some(WitnessStep::Advance(_))),
+        };
         let found = match (answer, step) {
             (WitnessAnswer::Written, Some(WitnessStep::Replace { version, record, .. })) => {
                 self.was_free = self.known.is_some_and(|(_, before)| matches!(before.vote, Vote::Free(_)));
@@ -209,7 +221,7 @@ impl Seat {
         }
         if found.is_some() {
             (self.unanswered_since, self.answered_at) = (None, tick);
-        } else if !is_created {
+        } else if !is_read_next {
             self.again_at = tick + if self.is_silent(tick) { SILENT_AGAIN_TICKS } else { AGAIN_TICKS };
         }
     }
@@ -333,8 +345,8 @@ impl Seat {
             return replace(version, record, record.give_back(self.acknowledged));
         }
         // Nobody else may need it later and find that the holder is gone.
-        if !lacks && matches!(record.vote, Vote::Free(_)) {
-            return (now.tick >= self.answered_at + WATCH_TICKS).then_some(WitnessStep::Read);
+        if !lacks && let Vote::Free(end) = record.vote {
+            return self.watch(now, end);
         }
         let seen = match self.broken {
             BrokenWitness::AnyLeaderGetsIt => Record { term: 0, ..record },
@@ -350,6 +362,15 @@ impl Seat {
                 None
             }
         }
+    }
+
+    /// While the vote is free after `end`, and not needed.
+    fn watch(&self, now: &Moment, end: LogEnd) -> Option<WitnessStep> {
+        let idle_ticks = now.tick - self.answered_at;
+        if now.committed > end && idle_ticks >= ADVANCE_TICKS && self.broken != BrokenWitness::NeverAdvanced {
+            return Some(WitnessStep::Advance(now.committed));
+        }
+        (self.is_untimed || idle_ticks >= WATCH_TICKS).then_some(WitnessStep::Read)
     }
 
     fn acknowledge(&mut self, now: &Moment, words: &mut Vec<eraftpb::Message>) {

@@ -79,6 +79,22 @@ fn each_version_has_one_winner() {
 }
 
 #[test]
+fn a_free_vote_advances_and_a_held_one_stays() {
+    for kind in kinds() {
+        perform(&mut *kind.place(1), WitnessStep::Create(Record::default())).unwrap();
+        for index in [40, 90] {
+            perform(&mut *kind.place(1), WitnessStep::Advance((3, index))).unwrap();
+        }
+        let mut place = kind.place(1);
+        let (version, free) = place.read().unwrap().unwrap();
+        assert_eq!(free, Record { term: 0, vote: WitnessVote::Free((3, 90)) });
+        assert!(place.write(version + 1, free, held(2, 4)).unwrap());
+        perform(&mut *place, WitnessStep::Advance((3, 95))).unwrap();
+        assert_eq!(place.read().unwrap(), Some((version + 1, held(2, 4))));
+    }
+}
+
+#[test]
 fn what_was_deleted_is_no_new_witness() {
     for kind in kinds() {
         let mut place = kind.place(1);

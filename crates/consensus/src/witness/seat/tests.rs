@@ -6,7 +6,7 @@ const TERM: u64 = 5;
 
 fn follower(tick: u64, leader_silent_ticks: usize) -> Moment {
     let (role, log) = (StateRole::Follower, (TERM, 20));
-    Moment { tick, term: TERM, role, log, quorum: 2, nodes: 2, present: 1, caught_up: 1, leader_silent_ticks }
+    Moment { tick, term: TERM, role, log, committed: (0, 0), quorum: 2, nodes: 2, present: 1, caught_up: 1, leader_silent_ticks }
 }
 
 /// The seat of a leader of two nodes.
@@ -49,6 +49,25 @@ fn a_leader_that_lacks_nobody_writes_nothing() {
             Some(step) => panic!("{step:?}"),
         }
     }
+}
+
+#[test]
+fn the_record_advances_while_there_are_changes() {
+    let mut bench = Bench::new();
+    bench.act(2);
+    bench.answer(WitnessAnswer::Found { version: 1, record: Record::default() });
+    let (role, committed) = (StateRole::Leader, (TERM, 18));
+    let step = |bench: &mut Bench, ticks| {
+        bench.tick += ticks;
+        let now = Moment { role, committed, present: 2, caught_up: 2, ..follower(bench.tick, 0) };
+        bench.seat.act(&now).1.map(|call| call.step)
+    };
+    assert_eq!(step(&mut bench, ADVANCE_TICKS - 1), None);
+    assert_eq!(step(&mut bench, 1), Some(WitnessStep::Advance(committed)));
+    bench.answer(WitnessAnswer::Written);
+    assert_eq!(step(&mut bench, 0), Some(WitnessStep::Read));
+    bench.answer(WitnessAnswer::Found { version: 1, record: Record::default().advanced_to(committed) });
+    assert_eq!(step(&mut bench, ADVANCE_TICKS), None, "nothing has changed since");
 }
 
 /// The other node may lack some of it, and must not lead without that.
