@@ -52,6 +52,8 @@ pub const LEFT_BEHIND: &str = "LeftBehind";
 /// The resource that is the witness, and how many places the cluster has had for one.
 pub const QUORUM_RESOURCE: &str = "QuorumResource";
 pub const WITNESS_PLACES: &str = "WitnessPlaces";
+/// How long a request to the witness takes, in milliseconds, if leases have to allow for it (policies 15.2).
+pub const WITNESS_LATENCY: &str = "WitnessLatency";
 /// The directory of each place, by its number: a vote may be taken there although another one is chosen.
 pub const WITNESSES: &str = "Quorum";
 

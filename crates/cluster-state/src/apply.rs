@@ -5,6 +5,8 @@ use crate::committed_batch::CommittedBatch;
 use crate::outcome::{EVENTS_KEPT, Event, Level, Notification, Outcome, Reply, Subject};
 use crate::runtime::Phase;
 use crate::state::State;
+use model::security::access::Rights;
+use model::security::sid::{Account, Sid};
 use model::{
     GroupId, LocalTime, Message, NodeId, Reason, Refusal, Refused, RequestId, Requester, ResourceId, Version,
     Win32Code, say,
@@ -112,6 +114,9 @@ impl Apply<'_> {
         if let Some(answer) = self.check_not_destroyed(command) {
             return Some(answer);
         }
+        if let Err(refused) = self.check_token() {
+            return Some(Err(refused));
+        }
         match command {
             LogCommand::Form(form) => Some(self.apply_form(form)),
             LogCommand::Asked(command) => Some(self.apply_kept(command)),
@@ -126,6 +131,20 @@ impl Apply<'_> {
                 self.apply_tick();
                 None
             }
+        }
+    }
+
+    /// Refuses ERROR_ACCESS_DENIED for a token that was revoked while its request was on the way (policies 20.5). Users of a node are left to its
+    /// service, which alone knows their groups.
+    fn check_token(&self) -> Result<(), Refused> {
+        let requester = self.requester.as_ref().filter(|_| self.state.version() >= Version::THIRD);
+        let account = requester.and_then(|requester| requester.account.parse::<Sid>().ok()?.account());
+        let Some(key @ Account::Key(_)) = account else { return Ok(()) };
+        let list = self.state.config.cluster.access.as_deref();
+        match list.is_some_and(|list| list.rights_of_key(key).contains(Rights::CHANGE)) {
+            true => Ok(()),
+            false => Err(Refused::new(Win32Code::ERROR_ACCESS_DENIED, say!(TokenIsRevoked))
+                .next("sudo quorate access token NAME full")),
         }
     }
 

@@ -83,6 +83,7 @@ impl LogCommand {
                 | MemberCommand::MissingVolumes { .. },
             ) => Version::SECOND,
             LogCommand::Planned { .. } => Version::SECOND,
+            LogCommand::Member(MemberCommand::WitnessLatency { .. }) => Version::THIRD,
             _ => Version::FIRST,
         }
     }
@@ -130,6 +131,8 @@ pub enum MemberCommand {
         versions: VersionRange,
         /// If the cluster starts with this node, nothing of it is brought online (policies 8.8).
         ignore_persistent_state: bool,
+        /// Its previous life ended because it lost its lease (policies 7.15).
+        lost_lease: bool,
     },
     /// The leader's proof by waiting: lease, margin and release time have passed since the last possible grant.
     Down {
@@ -220,6 +223,10 @@ pub enum MemberCommand {
     },
     Evict {
         node: String,
+    },
+    /// How long a request to the witness takes; 0 if leases need not allow for it (policies 15.2). From functional level 3 on.
+    WitnessLatency {
+        ms: u32,
     },
     /// Every node sums up the state that it has after this entry (policies 23).
     Compare,

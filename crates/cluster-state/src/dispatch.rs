@@ -3,6 +3,7 @@
 use crate::apply::Apply;
 use crate::command::{GroupCommand, MemberCommand, NodeCommand, ResourceCommand};
 use crate::outcome::Reply;
+use crate::runtime::StartOptions;
 use model::ObjectKind;
 use model::Refused;
 
@@ -10,9 +11,19 @@ impl Apply<'_> {
     pub(crate) fn apply_member(&mut self, command: &MemberCommand) -> Result<Reply, Refused> {
         match command {
             MemberCommand::Add(node) => self.add_node(node),
-            MemberCommand::Join { node, incarnation, release_key, version, pid, versions, ignore_persistent_state } => {
+            MemberCommand::Join {
+                node,
+                incarnation,
+                release_key,
+                version,
+                pid,
+                versions,
+                ignore_persistent_state,
+                lost_lease,
+            } => {
                 self.check_version(*node, *versions)?;
-                self.join_node(*node, *incarnation, release_key, version, *pid, *ignore_persistent_state)?;
+                let start = StartOptions { ignore_persistent_state: *ignore_persistent_state, lost_lease: *lost_lease };
+                self.join_node(*node, *incarnation, release_key, version, *pid, start)?;
                 self.write_node_versions(*node, *versions);
                 self.end_forced_quorum();
                 Ok(Reply::Done)
@@ -52,6 +63,7 @@ impl Apply<'_> {
                 self.volumes_missing(*node, *incarnation, missing)
             }
             MemberCommand::Evict { node } => self.evict_node(node),
+            MemberCommand::WitnessLatency { ms } => self.set_witness_latency(*ms),
             MemberCommand::Compare => self.begin_comparison(),
             MemberCommand::Digest { node, incarnation, index, digest } => {
                 self.compare_state(*node, *incarnation, *index, digest)

@@ -21,6 +21,7 @@ const SHOWN: usize = 200;
 /// Values that follow from others, or that only programs ask for.
 pub(crate) const FOLLOWING: &[(&str, &str)] = &[
     ("", keys::WITNESS_PLACES),
+    ("", keys::WITNESS_LATENCY),
     (keys::RESOURCES, keys::FLAGS),
     (keys::AFFINITY_RULES, keys::ID),
     (keys::GROUPS, "CCFEpoch"),

@@ -466,7 +466,8 @@ impl Machine {
 
     fn report_unresponsive(&mut self, outputs: &mut Vec<Output>) {
         let leadership = self.leadership.as_ref();
-        let voters = leadership.map_or_else(Vec::new, |leadership| leadership.unresponsive(self.now, &self.knowledge()));
+        let voters =
+            leadership.map_or_else(Vec::new, |leadership| leadership.unresponsive(self.now, &self.knowledge()));
         if voters != self.unresponsive {
             self.unresponsive.clone_from(&voters);
             outputs.push(Output::Unresponsive(voters));

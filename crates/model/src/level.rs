@@ -25,13 +25,14 @@ pub struct VersionRange {
 }
 
 /// What this program can run.
-pub const THIS_PROGRAM: VersionRange = VersionRange { lowest: Version::FIRST, highest: Version::SECOND };
+pub const THIS_PROGRAM: VersionRange = VersionRange { lowest: Version::FIRST, highest: Version::THIRD };
 
 impl Version {
     /// That of clusters and nodes that say none.
     pub const FIRST: Version = Version { level: 1, revision: 0 };
     /// What it decides otherwise than the first: decision 0008, "What each level brought".
     pub const SECOND: Version = Version { level: 2, revision: 0 };
+    pub const THIRD: Version = Version { level: 3, revision: 0 };
 
     pub fn as_dword(self) -> u32 {
         u32::from(self.level) << 16 | u32::from(self.revision)
@@ -93,6 +94,6 @@ mod tests {
         assert!(range.contains(version(1, 7)) && range.contains(version(2, 1)));
         assert!(!range.contains(version(2, 2)) && !range.contains(version(0, 9)));
         assert_eq!(range.to_string(), "levels 1 to 2.1");
-        assert_eq!(THIS_PROGRAM.to_string(), "levels 1 to 2");
+        assert_eq!(THIS_PROGRAM.to_string(), "levels 1 to 3");
     }
 }

@@ -28,6 +28,7 @@ mod snapshots;
 pub mod timing;
 mod voters;
 mod witness;
+mod witness_latency;
 
 #[doc(hidden)]
 pub use broken::Broken;

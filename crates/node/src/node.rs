@@ -18,6 +18,7 @@ use crate::requests::{Reads, Requests};
 use crate::snapshots::Snapshots;
 use crate::voters::{VoteTargets, holds_majority};
 use crate::witness::WitnessLink;
+use crate::witness_latency::WitnessLatency;
 use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::answers::AnswersKept;
@@ -37,6 +38,8 @@ pub struct Config {
     pub pid: u32,
     /// If the cluster starts with this node, nothing of it is brought online (policies 8.8).
     pub ignore_persistent_state: bool,
+    /// The previous life ended because it lost its lease (policies 7.15).
+    pub lost_lease: bool,
     /// What the first leader of a cluster without a state proposes; `None` on a node that joins an existing cluster.
     pub form: Option<Form>,
     /// The incarnation was begun by another program (leases 15).
@@ -74,6 +77,7 @@ pub struct Node {
     pub(crate) versions: VersionRange,
     pid: u32,
     ignore_persistent_state: bool,
+    lost_lease: bool,
     pub(crate) form: Option<Form>,
     pub(crate) consensus: Consensus,
     pub(crate) status: Status,
@@ -93,6 +97,7 @@ pub struct Node {
     comparing: Comparing,
     votes: VoteTargets,
     witness: WitnessLink,
+    witness_latency: WitnessLatency,
     /// Agent's proposals to be made or forwarded.
     pub(crate) proposals: Vec<LogCommand>,
     answers: Vec<(Ticket, Answer)>,
@@ -101,6 +106,7 @@ pub struct Node {
     formed: bool,
     join_again_at: BootTime,
     tick_again_at: BootTime,
+    latency_again_at: BootTime,
     pub(crate) ended: Option<EndCause>,
 }
 
@@ -131,6 +137,7 @@ impl Node {
             versions: config.versions,
             pid: config.pid,
             ignore_persistent_state: config.ignore_persistent_state,
+            lost_lease: config.lost_lease,
             form: config.form,
             status: consensus.status(),
             consensus,
@@ -150,12 +157,14 @@ impl Node {
             comparing: Comparing::default(),
             votes: VoteTargets::default(),
             witness: WitnessLink::default(),
+            witness_latency: WitnessLatency::default(),
             proposals: Vec::new(),
             answers: Vec::new(),
             was_member: false,
             formed: false,
             join_again_at: BootTime(0),
             tick_again_at: BootTime(0),
+            latency_again_at: BootTime(0),
             ended: None,
         })
     }
@@ -276,7 +285,10 @@ impl Node {
             }
             Input::HandOver { lease_ms } => self.begin_hand_over(now.boot, lease_ms),
             Input::HandOverFailed => self.cancel_hand_over(),
-            Input::Witness { witness, answer } => self.consensus.witness_answered(witness, answer),
+            Input::Witness { witness, answer } => {
+                self.witness_latency.note_answer(now.boot, witness, answer);
+                self.consensus.witness_answered(witness, answer);
+            }
             Input::TransferLeadership { to } => {
                 if let Some(heir) = self.voter_of(to) {
                     self.consensus.transfer_leader(heir);
@@ -358,6 +370,7 @@ impl Node {
     fn perform(&mut self, now: Now, ready: Ready, effects: &mut Effects, touched: &mut Vec<ResourceId>) {
         effects.send.extend(ready.messages);
         effects.persist.extend(ready.persist);
+        ready.witness.iter().for_each(|call| self.witness_latency.note_call(now.boot, call));
         effects.witness.extend(ready.witness);
         if let Some(snapshot) = ready.install {
             self.install(now, &snapshot, effects);

@@ -29,6 +29,7 @@ fn node(number: u32) -> Node {
         versions: model::level::THIS_PROGRAM,
         pid: 1,
         ignore_persistent_state: false,
+        lost_lease: false,
         form: Some(form),
         inherited: None,
         alone_ms: 0,

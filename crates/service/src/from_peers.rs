@@ -168,7 +168,12 @@ fn speaker(command: &LogCommand) -> Speaker {
             | MemberCommand::Digest { node, .. },
         ) => Speaker::Node(*node),
         LogCommand::Vault(VaultCommand::NodeKeys { node, .. }) => Speaker::Holder(*node),
-        LogCommand::Member(MemberCommand::Down { .. } | MemberCommand::SwitchedOff { .. } | MemberCommand::Compare)
+        LogCommand::Member(
+            MemberCommand::Down { .. }
+            | MemberCommand::SwitchedOff { .. }
+            | MemberCommand::WitnessLatency { .. }
+            | MemberCommand::Compare,
+        )
         | LogCommand::Tick
         | LogCommand::Form(_) => Speaker::Leader,
         LogCommand::Asked(_)
@@ -199,6 +204,7 @@ mod tests {
             pid: 1,
             versions: model::level::THIS_PROGRAM,
             ignore_persistent_state: false,
+            lost_lease: false,
         };
         assert_eq!(speaker(&join.into()), Speaker::Node(node));
         let hand_over = MemberCommand::HandOver { node, incarnation, number: 1, lease_ms: 10_000 };

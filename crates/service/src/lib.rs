@@ -42,6 +42,7 @@ mod limits;
 mod listen;
 mod logging;
 mod loss;
+mod lost_lease;
 mod machines;
 mod metrics;
 mod names;

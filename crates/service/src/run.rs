@@ -19,6 +19,7 @@ use crate::limits;
 use crate::listen::{Listeners, warnings};
 use crate::logging::{self, LogFormat};
 use crate::loss;
+use crate::lost_lease;
 use crate::machines::Machines;
 use crate::other_addresses::OtherAddresses;
 use crate::peers::{Forwarder, Peers, watch_links};
@@ -169,8 +170,8 @@ fn live(
         None => open(start_with, settings)?,
         Some(inherited) => go_on(start_with, settings, inherited)?,
     };
-    let socket = opened.life.settings.socket.clone();
-    let places = resource_types::volume_places(&opened.life.settings.state_dir);
+    let settings = Arc::clone(&opened.life.settings);
+    let places = resource_types::volume_places(&settings.state_dir);
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(2)
         .enable_all()
@@ -187,7 +188,10 @@ fn live(
         tracing::warn!(%error, "shared volumes are still mounted; the next life of the node ends that");
     }
     runtime.shutdown_timeout(Duration::from_millis(500));
-    drop(std::fs::remove_file(socket));
+    drop(std::fs::remove_file(&settings.socket));
+    if let Ended::Incarnation(cause) = ended {
+        lost_lease::note(&settings.state_dir, cause);
+    }
     Ok(ended)
 }
 
@@ -436,6 +440,7 @@ impl Life {
             versions: model::level::THIS_PROGRAM,
             pid: std::process::id(),
             ignore_persistent_state: self.ignore_persistent_state,
+            lost_lease: lost_lease::take(&self.settings.state_dir),
             form: self.form.clone(),
             inherited: self.inheritance.clone(),
             alone_ms: if goes_on || has_never_voted { 0 } else { ALONE_MS },

@@ -86,6 +86,7 @@ pub(crate) fn node_config(me: VoterId, incarnation: Incarnation, life: Life, for
         versions: model::level::THIS_PROGRAM,
         pid: life as u32,
         ignore_persistent_state: false,
+        lost_lease: false,
         form,
         inherited: None,
         alone_ms: 0,

@@ -41,6 +41,7 @@ pub fn join(node: u32) -> LogCommand {
         pid: 1,
         versions: THIS_PROGRAM,
         ignore_persistent_state: false,
+        lost_lease: false,
     })
 }
 

@@ -39,6 +39,7 @@ const IDENTITY: &[&str] = &[
     keys::LEFT_BEHIND,
     keys::QUORUM_RESOURCE,
     keys::WITNESS_PLACES,
+    keys::WITNESS_LATENCY,
     model::security::access::PROPERTY,
 ];
 /// The private property of the cluster that holds its health faults.

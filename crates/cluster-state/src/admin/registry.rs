@@ -22,7 +22,7 @@ use api::keys::{self, Object, Place};
 use bytes::Bytes;
 use model::Message;
 use model::security::{self, Descriptor};
-use model::{Refused, Value, Win32Code, fold, property, say};
+use model::{Refused, Value, Version, Win32Code, fold, property, say};
 
 impl Apply<'_> {
     pub(crate) fn apply_registry(&mut self, command: &RegistryCommand) -> Result<Reply, Refused> {
@@ -316,6 +316,9 @@ impl State {
 
     /// The command that changes a structural value, empty when there is none; `None` for a value that has no structure in it.
     fn structural(&self, object: &Object, name: &str) -> Option<String> {
+        if *object == Object::Cluster && self.version() >= Version::THIRD && fold::equals(name, keys::WITNESS_LATENCY) {
+            return Some(String::new());
+        }
         // The verb, and what stands behind the object's name.
         let rows: &[(&str, &str, &str)] = match object {
             Object::Cluster => &[

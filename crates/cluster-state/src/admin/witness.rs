@@ -4,10 +4,10 @@ use super::Draft;
 use crate::apply::Apply;
 use crate::command::{PropertyChange, PropertyScope};
 use crate::next_command::about_resource;
-use crate::outcome::Reply;
+use crate::outcome::{Level, Reply};
 use crate::state::State;
 use api::keys::{self, Object};
-use model::{GroupId, Refused, ResourceId, Value, Win32Code, fold, say};
+use model::{GroupId, Refused, ResourceId, Value, Version, Win32Code, fold, say};
 use resource_types::{CAN_BE_QUORUM, CLOUD_WITNESS, DISK_ID, PHYSICAL_DISK, SHARE_PATH, WITNESS_DISK};
 
 const RULE: &str = "policies 14";
@@ -63,6 +63,24 @@ impl Apply<'_> {
             None => say!(ThereIsNoWitness),
         };
         self.record_change(&root, RULE, text);
+        Ok(Reply::Done)
+    }
+
+    /// The length of leases follows it.
+    pub(crate) fn set_witness_latency(&mut self, ms: u32) -> Result<Reply, Refused> {
+        self.state.check_level(Version::THIRD)?;
+        let before_ms = self.state.config.cluster.leases.near_ms;
+        let mut draft = Draft::new(self.state);
+        draft.change(&Object::Cluster, keys::WITNESS_LATENCY, (ms > 0).then_some(Value::Dword(ms)))?;
+        self.commit(draft);
+        let lease_ms = self.state.config.cluster.leases.near_ms;
+        if lease_ms != before_ms {
+            let text = match ms {
+                0 => say!(LeasesAreAsSetAgain { lease_ms }),
+                latency_ms => say!(LeasesFollowWitness { lease_ms, latency_ms }),
+            };
+            self.record(Level::Information, self.state.subject(&Object::Cluster), "policies 15.2", text, Vec::new());
+        }
         Ok(Reply::Done)
     }
 

@@ -3,6 +3,7 @@
 //! After a command only the objects whose keys it touched are read again; a snapshot is read whole. Reading never panics:
 //! a hive that does not hold what an object needs is [`Damage`], which a command cannot cause and a snapshot can.
 
+use super::distances::lease_for_witness_ms;
 use super::{
     ClusterConfig, Config, Demands, FailbackWindow, GroupConfig, LeasesByDistance, NodeConfig, ResourceConfig,
     TypeConfig, WitnessConfig,
@@ -15,7 +16,7 @@ use model::hive::{Hive, Key};
 use model::limit;
 use model::property;
 use model::security::access::{self, AccessList};
-use model::{GroupId, NodeId, ResourceId, Value};
+use model::{GroupId, NodeId, ResourceId, Value, Version};
 use std::fmt;
 use std::str::FromStr;
 use std::sync::Arc;
@@ -99,12 +100,16 @@ impl Config {
             let (delay_ms, threshold): (u32, u32) = (source.number(table, delay)?, source.number(table, threshold)?);
             Ok(u64::from(delay_ms) * u64::from(threshold))
         };
+        let version = source.version()?;
+        // Before level 3 the value is the user's own, of any type.
+        let latency_ms = source.dword(keys::WITNESS_LATENCY).ok().flatten().filter(|_| version >= Version::THIRD);
+        let witness_latency_ms = latency_ms.unwrap_or(0);
         self.cluster = Arc::new(ClusterConfig {
             name: source.text(keys::CLUSTER_NAME)?.unwrap_or_default(),
             instance: source.parsed(keys::CLUSTER_INSTANCE_ID)?.unwrap_or_default(),
             heartbeat_ms: source.number(table, "SameSubnetDelay")?,
             leases: LeasesByDistance {
-                near_ms: lease("SameSubnetDelay", "SameSubnetThreshold")?,
+                near_ms: lease("SameSubnetDelay", "SameSubnetThreshold")?.max(lease_for_witness_ms(witness_latency_ms)),
                 across_subnets_ms: lease("CrossSubnetDelay", "CrossSubnetThreshold")?,
                 across_sites_ms: lease("CrossSiteDelay", "CrossSiteThreshold")?,
             },
@@ -125,7 +130,7 @@ impl Config {
             cluster_name_resource: source.parsed(keys::CLUSTER_NAME_RESOURCE)?,
             group_dependency_timeout_s: limit::of_number(source.number(table, "GroupDependencyTimeout")?),
             add_evict_delay_s: source.number(table, "AddEvictDelay")?,
-            version: source.version()?,
+            version,
             upgrade_in_progress: source.dword(keys::UPGRADE_IN_PROGRESS)?.unwrap_or(0) != 0,
             default_network_role: source.number(table, "DefaultNetworkRole")?,
             dynamic_quorum: source.flag(table, "DynamicQuorum")?,
@@ -134,6 +139,7 @@ impl Config {
                 .map(NodeId),
             witness: witness.map(|resource| WitnessConfig { resource, place: witness_places }),
             witness_places,
+            witness_latency_ms,
             forced_quorum: source.flag(table, keys::FIX_QUORUM)?,
             destroyed: source.dword(keys::DESTROYED)?.unwrap_or(0) != 0,
             access: source.access_list()?.map(Arc::new),

@@ -4,13 +4,24 @@
 use super::Config;
 use model::{NodeId, Version};
 
+/// Leases allow for no slower witness.
+pub const WITNESS_LATENCY_MS_MAX: u32 = 1_500;
+
 /// Delay times threshold, for each distance.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct LeasesByDistance {
-    /// SameSubnetDelay and SameSubnetThreshold: no lease is shorter.
+    /// SameSubnetDelay and SameSubnetThreshold, or what a slow witness needs: no lease is shorter.
     pub near_ms: u64,
     pub across_subnets_ms: u64,
     pub across_sites_ms: u64,
+}
+
+/// The shortest lease that a node keeps through an election with a witness this slow: a second for the election, and four requests (witness 12).
+pub(super) fn lease_for_witness_ms(latency_ms: u32) -> u64 {
+    match latency_ms.min(WITNESS_LATENCY_MS_MAX) {
+        0 => 0,
+        latency_ms => 1_000 + 4 * u64::from(latency_ms),
+    }
 }
 
 impl Config {

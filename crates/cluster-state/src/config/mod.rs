@@ -14,7 +14,7 @@ pub mod topology;
 mod versions;
 
 pub use derive::Damage;
-pub use distances::LeasesByDistance;
+pub use distances::{LeasesByDistance, WITNESS_LATENCY_MS_MAX};
 pub(crate) use group_dependencies::GroupDependencies;
 pub(crate) use model::name::{cut, shorten};
 pub(crate) use numbers::{Acts, acts};
@@ -114,6 +114,8 @@ pub struct ClusterConfig {
     pub witness: Option<WitnessConfig>,
     /// How many places for a witness the cluster has had.
     pub witness_places: u16,
+    /// Of one request, as the leader has measured it; 0 if leases need not allow for it.
+    pub witness_latency_ms: u32,
     /// FixQuorum: the cluster runs without a majority of its votes.
     pub forced_quorum: bool,
     /// The cluster was destroyed (policies 19.14).

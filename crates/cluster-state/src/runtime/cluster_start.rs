@@ -18,17 +18,31 @@ use crate::state::State;
 use api::keys::Object;
 use model::Message;
 use model::message::Counted;
-use model::{ClusterTime, GroupId, GroupState, Guid, NodeId, NodeState, ResourceId, say};
+use model::{ClusterTime, GroupId, GroupState, Guid, NodeId, NodeState, ResourceId, Version, say};
 use std::cmp::Reverse;
 
 /// How long the groups of one level of priority hold back the lower ones: the default of PendingTimeout (policies 8.11).
 const LEVEL_WAIT_MS: u64 = 180_000;
+
+/// How long groups wait for a node after leases were lost (policies 7.15). Nodes that lost them together join within this time.
+const RECOVERY_WAIT_MS: u64 = 5_000;
+
+/// What the first node says about the start.
+#[derive(Clone, Copy)]
+pub(crate) struct StartOptions {
+    /// Nothing is brought online (policies 8.8).
+    pub ignore_persistent_state: bool,
+    /// Its previous life lost its lease, so the machines are not just booting.
+    pub lost_lease: bool,
+}
 
 /// What the start as a whole waits for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Startup {
     /// Until then groups wait for nodes that they prefer: ClusterGroupWaitDelay after the first node joined.
     pub preferred_until: Option<ClusterTime>,
+    /// The cluster starts again after leases were lost, so that wait is shorter.
+    pub is_recovery: bool,
     /// The level that began latest.
     pub level: Option<u32>,
     /// From then on that level holds no other back.
@@ -98,11 +112,12 @@ impl GroupRuntime {
 
 impl Apply<'_> {
     /// The first node of a start: every group comes to its persistent state, but for those that may not start by
-    /// themselves (policies 8). `ignore`: the cluster is started without regard to persistent states.
-    pub(super) fn start_cluster(&mut self, first: NodeId, ignore: bool) {
-        let wait_ms = u64::from(self.state.config.cluster.group_wait_delay_s) * 1_000;
+    /// themselves (policies 8).
+    pub(super) fn start_cluster(&mut self, first: NodeId, options: StartOptions) {
+        let is_recovery = options.lost_lease && self.state.version() >= Version::THIRD;
+        let wait_ms = self.state.preferred_wait_ms(is_recovery);
         let until = (wait_ms > 0).then(|| self.state.time.plus_ms(wait_ms));
-        self.set_startup(Startup { preferred_until: until, ..Startup::default() });
+        self.set_startup(Startup { preferred_until: until, is_recovery, ..Startup::default() });
         let groups: Vec<GroupId> = self.state.runtime.groups.keys().copied().collect();
         for group in groups {
             self.change_group(group, |group| {
@@ -113,7 +128,7 @@ impl Apply<'_> {
                 group.preempted_by = None;
                 group.preemption = None;
             });
-            self.hold_at_start(group, ignore);
+            self.hold_at_start(group, options.ignore_persistent_state);
             self.enter_start(group);
         }
         if self.state.node_state(first) == NodeState::Paused {
@@ -187,7 +202,7 @@ impl Apply<'_> {
         self.set_starting(group, Some(Starting { level: config.priority, stage }));
         match awaited {
             Some(node) => {
-                let wait = in_words(u64::from(self.state.config.cluster.group_wait_delay_s) * 1_000);
+                let wait = in_words(self.state.preferred_wait_ms(self.state.runtime.startup.is_recovery));
                 let (name, node) = (&config.name, name_of_node(self.state, node));
                 let (which, rule) = self.state.preference_in_words(group);
                 let text = say!(GroupWaitsForNode { group: name, node, which, wait });
@@ -272,7 +287,7 @@ impl Apply<'_> {
         self.set_starting(group, Some(Starting { stage: StartStage::ForTurn, ..starting }));
         let name = name_of_group(self.state, group);
         if self.state.runtime.startup.preferred_until.is_none() {
-            let wait = in_words(u64::from(self.state.config.cluster.group_wait_delay_s) * 1_000);
+            let wait = in_words(self.state.preferred_wait_ms(self.state.runtime.startup.is_recovery));
             let text = say!(GroupHasWaitedForNode { group: name, wait });
             self.record_group(Level::Warning, group, "policies 7.10", text, Vec::new());
         }
@@ -428,6 +443,12 @@ const NO_GROUP: GroupId = GroupId(Guid([0; 16]));
 const DEFAULT_OWNER_RULE: &str = "policies 9.14";
 
 impl State {
+    /// How long groups wait for a node that they prefer.
+    fn preferred_wait_ms(&self, is_recovery: bool) -> u64 {
+        let wait_ms = u64::from(self.config.cluster.group_wait_delay_s) * 1_000;
+        if is_recovery { wait_ms.min(RECOVERY_WAIT_MS) } else { wait_ms }
+    }
+
     /// Whether anything of the group is wanted online and may start by itself.
     pub(super) fn to_be_started(&self, group: GroupId) -> bool {
         self.members_of(self.config.group(group)).any(|member| member.wanted_online && member.facts.hold.is_none())

@@ -62,6 +62,7 @@ use crate::command::Adapter;
 use crate::config::Config;
 use bytes::Bytes;
 use cluster_start::StartKind;
+pub(crate) use cluster_start::StartOptions;
 pub use cluster_start::{StartStage, Starting, Startup};
 pub use comparison::{Comparison, Digest};
 pub use course::{Course, Phase};

@@ -1,7 +1,7 @@
 //! Nodes join, leave, are paused, resumed and evicted (leases 6, 9, 10).
 
 use super::cause::{Ending, down_in_words, name_of_node, off_in_words, release_in_words};
-use super::{GroupRuntime, NodeRuntime, StartKind};
+use super::{GroupRuntime, NodeRuntime, StartKind, StartOptions};
 use crate::apply::Apply;
 use crate::command::{Adapter, DownCause};
 use crate::next_command::about_node;
@@ -59,7 +59,7 @@ impl Apply<'_> {
         release_key: &Bytes,
         version: &str,
         pid: u32,
-        ignore_persistent_state: bool,
+        start: StartOptions,
     ) -> Result<Reply, Refused> {
         let Some(runtime) = self.state.runtime.nodes.get(&node) else { return Err(no_such_node(node)) };
         match runtime.incarnation {
@@ -91,7 +91,7 @@ impl Apply<'_> {
         };
         self.record_node(Level::Information, node, "", text, Vec::new());
         if forming {
-            self.start_cluster(node, ignore_persistent_state);
+            self.start_cluster(node, start);
         } else {
             self.node_available(node);
             self.fail_back_to_joined(node);

@@ -157,6 +157,7 @@ fn node_or_cluster() -> impl Strategy<Value = LogCommand> {
             pid: 1,
             versions: model::level::THIS_PROGRAM,
             ignore_persistent_state: false,
+            lost_lease: false,
         }),
         node_name().prop_map(|node| MemberCommand::Evict { node }),
     ];
@@ -285,6 +286,7 @@ fn scene() -> Vec<LogCommand> {
         pid: 1,
         versions: model::level::THIS_PROGRAM,
         ignore_persistent_state: false,
+        lost_lease: false,
     });
     let (groups, in_g) = ([group(4, "g"), group(5, "h")], ["a", "b", "c"]);
     let in_g = in_g.into_iter().zip(6u8..).map(|(name, number)| resource(number, name, "g"));

@@ -337,9 +337,9 @@ fn a_program_runs_only_at_levels_that_it_knows() {
     let version = |level, revision| Version { level, revision };
     let range = |lowest, highest| VersionRange { lowest, highest };
     let cluster = Cluster::new();
-    assert_eq!(cluster.state.check_runnable(range(version(1, 0), version(2, 0))), Ok(()));
-    let later = cluster.state.check_runnable(range(version(3, 0), version(4, 1))).unwrap_err();
-    assert!(later.contains("functional level 2") && later.contains("levels 3 to 4.1"), "{later}");
+    assert_eq!(cluster.state.check_runnable(range(version(1, 0), version(3, 0))), Ok(()));
+    let later = cluster.state.check_runnable(range(version(4, 0), version(5, 1))).unwrap_err();
+    assert!(later.contains("functional level 3") && later.contains("levels 4 to 5.1"), "{later}");
     let mut image = cluster.state.to_image();
     image.hive.set_value("", "ClusterFunctionalLevel", Value::Dword(9), WallTime(0)).map(drop).unwrap();
     let raised = State::from_image(image).unwrap();

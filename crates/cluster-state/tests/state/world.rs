@@ -30,6 +30,9 @@ pub(crate) struct World {
     pub(crate) asked_ms_ago: u64,
     /// Why it is made, when the case says so.
     pub(crate) reason: Option<Reason>,
+    pub(crate) requester: Option<model::Requester>,
+    /// Of the next node that joins.
+    pub(crate) lost_lease: bool,
     /// At which a cluster is formed.
     pub(crate) version: Version,
     lives: BTreeMap<NodeId, u64>,
@@ -48,6 +51,8 @@ impl World {
             request: None,
             asked_ms_ago: 0,
             reason: None,
+            requester: None,
+            lost_lease: false,
             version: model::level::THIS_PROGRAM.highest,
             lives: BTreeMap::new(),
             ids: 0,
@@ -65,7 +70,7 @@ impl World {
             request: self.request.take(),
             asked_ms_ago: std::mem::take(&mut self.asked_ms_ago),
             reason: self.reason.take(),
-            requester: None,
+            requester: self.requester.take(),
             command,
         };
         let index = before.index() + 1;
@@ -141,6 +146,7 @@ impl World {
             pid: 100 + node.0,
             versions,
             ignore_persistent_state,
+            lost_lease: std::mem::take(&mut self.lost_lease),
         })
     }
 

@@ -24,4 +24,6 @@ pub enum BrokenWitness {
     CandidatesDoNotWait,
     /// The record stays behind the log (against witness 8).
     NeverAdvanced,
+    /// Leases stay as short as they are set, however slow it is (against witness 12).
+    LatencyIgnored,
 }

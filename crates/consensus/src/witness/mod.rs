@@ -196,7 +196,8 @@ impl Consensus {
         let mut caught_up: Vec<VoterId> = nodes.iter().copied().filter(keeps_up).collect();
         let is_stalled = |voter: u64| presence.is_stalled(voter) && *broken != BrokenWitness::StalledVotersCount;
         let takes_part = |voter: &VoterId| presence.is_present(voter.as_u64()) && !is_stalled(voter.as_u64());
-        let mut present: Vec<VoterId> = nodes.iter().copied().filter(|voter| *voter == me || takes_part(voter)).collect();
+        let mut present: Vec<VoterId> =
+            nodes.iter().copied().filter(|voter| *voter == me || takes_part(voter)).collect();
         // Where the extra vote cannot make up for them, another node may do better as the leader.
         let responds = |voter: &VoterId| !unresponsive.contains(&voter.node);
         let can_replace = present.iter().filter(|voter| responds(voter)).count() + 1 >= quorum;

@@ -389,6 +389,12 @@ events! {
     850 "A virtual machine is shut down to go to another node."
         "Its memory could not be copied there while it ran: the other node lacks its disk, has another processor or another version of QEMU, or was not reached."
         "The event names the cause. `quorate group cancel GROUP` is possible as long as it shuts down; it then starts where it was.";
+    860 "Leases are longer than the cluster's properties say, and failovers take longer by as much."
+        "A request to the witness takes 100 ms or more. With a shorter lease, a healthy node would lose its own while it asks for the vote."
+        "Nothing, or choose a witness that is nearer: `quorate quorum set --help`.";
+    861 "Leases have the length that the cluster's properties say again."
+        "The witness answers faster than before, or no longer votes."
+        "Nothing.";
 }
 
 #[cfg(test)]

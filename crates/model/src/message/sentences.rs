@@ -623,4 +623,8 @@ sentences! {
     782 MoreWasChanged { more } "Together with these, {more} more changes were made: `quorate history` has them.";
     // Virtual machines that move while they run.
     850 MachineIsShutDownToMove { resource to why } "\"{resource}\" cannot go to {to} while it runs, so it is shut down and started there: {why}.";
+    // From functional level 3 on.
+    860 LeasesFollowWitness { lease_ms latency_ms } "Leases now last {lease_ms} ms, because a request to the witness takes up to {latency_ms} ms.";
+    861 LeasesAreAsSetAgain { lease_ms } "Leases last {lease_ms} ms again, as the cluster's properties say.";
+    862 TokenIsRevoked {} "The token no longer has the right to change this cluster";
 }

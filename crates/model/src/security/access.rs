@@ -1,6 +1,6 @@
 //! Who may read the cluster and who may change it: the list in the cluster's security descriptor.
 
-use super::sid::Sid;
+use super::sid::{Account, Sid};
 use super::{ACE_HEADER, ACL_HEADER, Descriptor, control, default_descriptor, part};
 use crate::code::Win32Code;
 use crate::refusal::Refusal;
@@ -156,6 +156,14 @@ impl AccessList {
             entries.fold(Rights::NONE, |rights, entry| rights | entry.rights)
         };
         of(Kind::Allow) - of(Kind::Deny)
+    }
+
+    /// What the holder of a token may do. Only a key that is in the list itself is known: what everyone may do was granted to the users of the nodes.
+    pub fn rights_of_key(&self, key: Account) -> Rights {
+        match self.rights(&[key.sid()]) {
+            Rights::NONE => Rights::NONE,
+            _ => self.rights(&[key.sid(), Account::Known.sid(), Account::Everyone.sid()]),
+        }
     }
 
     /// Whether it allows anything.

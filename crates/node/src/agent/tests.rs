@@ -300,6 +300,7 @@ fn another_life_of_the_node_is_not_acted_for() {
         pid: 2,
         versions: model::level::THIS_PROGRAM,
         ignore_persistent_state: false,
+        lost_lease: false,
     }));
     bench.apply(Command::Group(GroupCommand::Move {
         group: "g".into(),

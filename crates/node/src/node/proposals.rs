@@ -5,6 +5,7 @@ use crate::effects::Effects;
 use crate::input::Now;
 use crate::voters::VoterStep;
 use cluster_state::command::{Command, Entry, LogCommand, MemberCommand, NodeCommand};
+use consensus::BrokenWitness;
 use model::{Request, Version};
 
 /// A join that the state does not show yet is proposed again after this.
@@ -56,6 +57,7 @@ impl Node {
                 pid: self.pid,
                 versions: self.versions,
                 ignore_persistent_state: self.ignore_persistent_state,
+                lost_lease: self.lost_lease && self.state.version() >= Version::THIRD,
             }));
         }
     }
@@ -84,12 +86,25 @@ impl Node {
             let clear = NodeCommand::ClearQuarantine { node: self.me.node.to_string() };
             self.proposals.push(Command::Node(clear).into());
         }
+        self.report_witness_latency(now);
         match self.votes.plan(now.boot, self.me, &self.state, &self.status) {
             // Refused while a change is under way; asked again with the next input.
             Some(VoterStep::Change(change)) => drop(self.consensus.propose_change(change)),
             Some(VoterStep::TransferTo(heir)) => self.consensus.transfer_leader(heir),
             Some(VoterStep::Introduce(witness)) => self.consensus.introduce_witness(witness),
             None => {}
+        }
+    }
+
+    fn report_witness_latency(&mut self, now: Now) {
+        let witness = self.status.voters.voters.iter().copied().find(|voter| voter.witness_place().is_some());
+        let stored_ms = self.state.config().cluster.witness_latency_ms;
+        let ms = self.witness_latency.wanted_ms(witness, stored_ms);
+        let is_reported =
+            self.state.version() >= Version::THIRD && self.broken.witness != BrokenWitness::LatencyIgnored;
+        if ms != stored_ms && is_reported && now.boot >= self.latency_again_at {
+            self.latency_again_at = now.boot.plus_ms(TICK_AGAIN_MS);
+            self.proposals.push(MemberCommand::WitnessLatency { ms }.into());
         }
     }
 

@@ -50,6 +50,7 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<NodeCommand, Decod
         | Wire::Described(_)
         | Wire::MemoryCopied(_)
         | Wire::MissingVolumes(_)
+        | Wire::WitnessLatencyMs(_)
         | Wire::Compare(_)
         | Wire::Digest(_)
         | Wire::Evict(_) => return Err(DecodeError::NotOfClients),

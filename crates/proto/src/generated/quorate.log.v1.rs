@@ -503,7 +503,7 @@ pub struct MissingVolume {
 pub struct NodeCommand {
     #[prost(
         oneof = "node_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 200, 201, 140, 141, 142, 143, 410, 300, 430, 431, 450, 451, 452, 720, 850, 774"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 200, 201, 140, 141, 142, 143, 410, 300, 430, 431, 450, 451, 452, 720, 850, 774, 860"
     )]
     pub command: ::core::option::Option<node_command::Command>,
 }
@@ -685,6 +685,9 @@ pub mod node_command {
         /// If the cluster starts with this node, nothing of it is brought online.
         #[prost(bool, tag = "100")]
         pub ignore_persistent_state: bool,
+        /// Its previous life ended because it lost its lease. Has an effect from functional level 3 on.
+        #[prost(bool, tag = "861")]
+        pub lost_lease: bool,
     }
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Down {
@@ -763,6 +766,9 @@ pub mod node_command {
         /// From functional level 2 on.
         #[prost(message, tag = "774")]
         MissingVolumes(MissingVolumes),
+        /// How long a request to the witness takes. From functional level 3 on.
+        #[prost(uint32, tag = "860")]
+        WitnessLatencyMs(u32),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -55,10 +55,10 @@ fn a_cluster_whose_nodes_can_run_no_higher_level_stays_where_it_is() {
     let dev = DevRun::start(dir.path(), &["--nodes", "1", "--no-demo"]);
     for line in [&["cluster", "upgrade", "--check"][..], &["cluster", "upgrade"], &["cluster", "upgrade", "--clear"]] {
         let cluster = dev.json(line);
-        assert_eq!((&cluster["functional_level"], &cluster["upgrade_target"]), (&json!(2), &json!(2)), "{line:?}");
+        assert_eq!((&cluster["functional_level"], &cluster["upgrade_target"]), (&json!(3), &json!(3)), "{line:?}");
         assert_eq!((&cluster["mixed_mode"], &cluster["upgrade_in_progress"]), (&json!(false), &json!(false)));
     }
     assert!(stdout(&dev.run(&["cluster", "upgrade"])).contains("the highest that its nodes can run"));
     let node = dev.json(&["node", "show", "n1"]);
-    assert_eq!((&node["lowest_version"], &node["highest_version"]), (&json!("1"), &json!("2")));
+    assert_eq!((&node["lowest_version"], &node["highest_version"]), (&json!("1"), &json!("3")));
 }

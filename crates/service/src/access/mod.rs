@@ -1,7 +1,7 @@
 //! What callers may do here: the cluster's access list, asked for each request on the client API (docs/decisions/0012-access.md).
 //!
-//! Decided at the service that is asked: a read by what it has applied, a change by the newest list. What one node passes on to another was decided
-//! where it came in.
+//! Decided at the service that is asked: a read by what it has applied, a change by the newest list. From functional level 3 on, `apply` checks
+//! the rights of a token again.
 
 mod guard;
 mod local;
@@ -80,20 +80,14 @@ impl Access {
 
     /// What `who` may do now. Without a list, callers on the port may do everything: the settings have opened it.
     fn rights(&self, who: &Who) -> Rights {
-        let listed = |sids: &[Sid], unlisted: Rights| {
-            let published = self.0.latest.get();
-            let list = published.state.config().cluster.access.as_deref();
-            list.map_or(unlisted, |list| list.rights(sids))
-        };
+        let published = self.0.latest.get();
+        let list = published.state.config().cluster.access.as_deref();
+        let listed = |sids: &[Sid], unlisted: Rights| list.map_or(unlisted, |list| list.rights(sids));
         match who {
             Who::Administrator { .. } => Rights::ALL,
             Who::Local { sids, .. } => listed(sids, Rights::NONE),
             Who::Network => listed(&[Account::Anonymous.sid(), Account::Everyone.sid()], Rights::ALL),
-            // Only a key that is in the list itself is known: what everyone may do was granted to the users of the nodes.
-            Who::Remote { key: Some(key), .. } => match listed(&[key.sid()], Rights::NONE) {
-                Rights::NONE => Rights::NONE,
-                _ => listed(&[key.sid(), Account::Known.sid(), Account::Everyone.sid()], Rights::NONE),
-            },
+            Who::Remote { key: Some(key), .. } => list.map_or(Rights::NONE, |list| list.rights_of_key(*key)),
             Who::Remote { key: None, .. } => Rights::NONE,
         }
     }

@@ -29,7 +29,7 @@ pub use route::Router;
 pub use states::{LocalStates, will_ask_for_states};
 pub use views::{group_name, node_name, rfc3339};
 
-use crate::access::{Pass, Who, who_asks};
+use crate::access::{Access, Pass, Who, who_asks};
 use crate::clock::boot_time;
 use crate::foresight::Foresight;
 use crate::heartbeat::Contacts;
@@ -84,14 +84,8 @@ type Streaming<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 #[tonic::async_trait]
 impl wire::cluster_server::Cluster for ClientApi {
     async fn execute(&self, request: Request<wire::ExecuteRequest>) -> Reply<wire::ExecuteReply> {
-        let requester = self.requester(&request);
-        let request = request.into_inner();
-        let only_at = request.only_at_event;
-        let answer = match (read_execute(request, requester), only_at) {
-            (Ok((request, command)), None) => self.execute_checked(request, command).await,
-            (Ok((request, command)), Some(event)) => self.execute_planned(request, event, command).await,
-            (Err(refusal), _) => Err(refusal),
-        };
+        let requester = self.requester(&request).map_err(|refusal| proto::answer::refusal_to_status(&refusal))?;
+        let answer = self.execute_checked(request.into_inner(), requester).await;
         Ok(Response::new(proto::answer::answer_to_wire(&answer)))
     }
 
@@ -265,7 +259,7 @@ impl wire::cluster_server::Cluster for ClientApi {
         request: Request<wire::ChangeMembershipRequest>,
     ) -> Reply<wire::ChangeMembershipReply> {
         use wire::change_membership_reply::Reply as Wire;
-        let requester = self.requester(&request);
+        let requester = self.requester(&request).map_err(|refusal| proto::answer::refusal_to_status(&refusal))?;
         let reply = match self.change_nodes(request.into_inner(), requester).await {
             Ok(membership) => Wire::Changed(membership),
             Err(refusal) => Wire::Refusal((&refusal).into()),
@@ -275,11 +269,20 @@ impl wire::cluster_server::Cluster for ClientApi {
 }
 
 impl ClientApi {
-    async fn execute_checked(&self, request: model::Request, command: Command) -> Result<outcome::Reply, Refusal> {
+    async fn execute_checked(
+        &self,
+        request: wire::ExecuteRequest,
+        requester: Option<Requester>,
+    ) -> Result<outcome::Reply, Refusal> {
+        let only_at_event = request.only_at_event;
+        let (request, command) = read_execute(request, requester)?;
         if let Command::Cluster(ClusterCommand::SetWitness { resource }) = &command {
             self.try_witness(resource).await?;
         }
-        self.execute_learning(request, command).await
+        match only_at_event {
+            None => self.execute_learning(request, command).await,
+            Some(event) => self.execute_planned(request, event, command).await,
+        }
     }
 
     /// `consistency` is the raw number of the field.
@@ -290,15 +293,16 @@ impl ClientApi {
         }
     }
 
-    /// The requester, for the record of events.
-    fn requester<T>(&self, request: &Request<T>) -> Option<Requester> {
+    /// Who asks for a change. The rights are checked again, because a caller can hold back the body of a call that the guard has let in.
+    fn requester<T>(&self, request: &Request<T>) -> Result<Option<Requester>, Refusal> {
         let who = who_asks(request.extensions());
+        Access::new(self.router.clone()).check(&who, Rights::CHANGE)?;
         let machine = match (&who, request.remote_addr()) {
             (Who::Network, Some(address)) => address.ip().to_string(),
             (Who::Remote { from: Some(from), .. }, _) => from.to_string(),
             _ => self.settings.node_name.clone(),
         };
-        Requester::from_parts(who.account(), machine)
+        Ok(Requester::from_parts(who.account(), machine))
     }
 
     pub fn me(&self) -> NodeId {

@@ -24,18 +24,26 @@ pub fn new_node_from_wire(node: wire::NewNode) -> Result<NewNode, DecodeError> {
 pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
     let command = match command {
         MemberCommand::Add(node) => Wire::Add(new_node_to_wire(node)),
-        MemberCommand::Join { node, incarnation, release_key, version, pid, versions, ignore_persistent_state } => {
-            Wire::Join(Join {
-                node: node.0,
-                incarnation: incarnation.0,
-                release_key: release_key.clone(),
-                version: version.clone(),
-                pid: *pid,
-                lowest_version: versions.lowest.as_dword(),
-                highest_version: versions.highest.as_dword(),
-                ignore_persistent_state: *ignore_persistent_state,
-            })
-        }
+        MemberCommand::Join {
+            node,
+            incarnation,
+            release_key,
+            version,
+            pid,
+            versions,
+            ignore_persistent_state,
+            lost_lease,
+        } => Wire::Join(Join {
+            node: node.0,
+            incarnation: incarnation.0,
+            release_key: release_key.clone(),
+            version: version.clone(),
+            pid: *pid,
+            lowest_version: versions.lowest.as_dword(),
+            highest_version: versions.highest.as_dword(),
+            ignore_persistent_state: *ignore_persistent_state,
+            lost_lease: *lost_lease,
+        }),
         MemberCommand::Down { node, incarnation, cause, silent_ms } => {
             let cause = down_cause_to_wire(*cause) as i32;
             Wire::Down(Down { node: node.0, incarnation: incarnation.0, cause, silent_ms: *silent_ms })
@@ -81,6 +89,7 @@ pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
             Wire::MemoryCopied(memory_copied_to_wire(*node, *incarnation, *resource, *attempt, problem))
         }
         MemberCommand::Evict { node } => Wire::Evict(node.clone()),
+        MemberCommand::WitnessLatency { ms } => Wire::WitnessLatencyMs(*ms),
         MemberCommand::Compare => Wire::Compare(Compare {}),
         MemberCommand::Digest { node, incarnation, index, digest } => {
             Wire::Digest(digest_to_wire(*node, *incarnation, *index, digest))
@@ -115,6 +124,7 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, Decode
                 highest: version_from_wire(join.highest_version),
             },
             ignore_persistent_state: join.ignore_persistent_state,
+            lost_lease: join.lost_lease,
         },
         Wire::Down(Down { node, incarnation, cause, silent_ms }) => MemberCommand::Down {
             silent_ms,
@@ -164,6 +174,7 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, Decode
         Wire::MemoryCopied(said) => memory_copied_from_wire(said)?,
         Wire::MissingVolumes(said) => missing_volumes_from_wire(said)?,
         Wire::Evict(node) => MemberCommand::Evict { node },
+        Wire::WitnessLatencyMs(ms) => MemberCommand::WitnessLatency { ms },
         Wire::Compare(Compare {}) => MemberCommand::Compare,
         Wire::Digest(said) => digest_from_wire(said),
         asked => return asked_from_wire(asked),

@@ -198,15 +198,18 @@ fn member() -> impl Strategy<Value = LogCommand> {
     let groups = vec((group_id(), any::<u64>().prop_map(Epoch)), 0..4);
     prop_oneof![
         new_node().prop_map(Add),
-        (node_id(), incarnation(), bytes(), text(), any::<u32>(), version(), version(), any::<bool>()).prop_map(
-            |(node, incarnation, release_key, version, pid, lowest, highest, ignore_persistent_state)| Join {
-                node,
-                incarnation,
-                release_key,
-                version,
-                pid,
-                versions: VersionRange { lowest, highest },
-                ignore_persistent_state,
+        (node_id(), incarnation(), bytes(), text(), any::<u32>(), version(), version(), any::<[bool; 2]>()).prop_map(
+            |(node, incarnation, release_key, version, pid, lowest, highest, [ignore_persistent_state, lost_lease])| {
+                Join {
+                    node,
+                    incarnation,
+                    release_key,
+                    version,
+                    pid,
+                    versions: VersionRange { lowest, highest },
+                    ignore_persistent_state,
+                    lost_lease,
+                }
             }
         ),
         (node_id(), incarnation(), down, any::<u32>()).prop_map(|(node, incarnation, cause, silent_ms)| Down {
@@ -248,6 +251,7 @@ fn member() -> impl Strategy<Value = LogCommand> {
             .prop_map(|(node, incarnation, missing)| MissingVolumes { node, incarnation, missing }),
         text().prop_map(|node| Evict { node }),
         Just(Compare),
+        any::<u32>().prop_map(|ms| WitnessLatency { ms }),
         (node_id(), incarnation(), any::<u64>(), text(), vec(any::<u32>(), 0..4)).prop_map(
             |(node, incarnation, index, version, parts)| MemberCommand::Digest {
                 node,

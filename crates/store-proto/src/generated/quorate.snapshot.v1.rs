@@ -358,6 +358,9 @@ pub struct Startup {
     pub level: ::core::option::Option<u32>,
     #[prost(uint64, optional, tag = "3")]
     pub level_until_ms: ::core::option::Option<u64>,
+    /// From functional level 3 on.
+    #[prost(bool, tag = "4")]
+    pub is_recovery: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Arrival {

@@ -11,6 +11,7 @@ use wire::starting::Stage;
 pub(super) fn startup_to_wire(startup: Startup) -> wire::Startup {
     wire::Startup {
         preferred_until_ms: startup.preferred_until.map(|at| at.0),
+        is_recovery: startup.is_recovery,
         level: startup.level,
         level_until_ms: startup.level_until.map(|at| at.0),
     }
@@ -19,6 +20,7 @@ pub(super) fn startup_to_wire(startup: Startup) -> wire::Startup {
 pub(super) fn startup_from_wire(startup: wire::Startup) -> Startup {
     Startup {
         preferred_until: startup.preferred_until_ms.map(ClusterTime),
+        is_recovery: startup.is_recovery,
         level: startup.level,
         level_until: startup.level_until_ms.map(ClusterTime),
     }

@@ -151,7 +151,7 @@ fn put_runtime(runtime: &mut Runtime) {
     runtime.local = LocalTime { wall: WallTime(5), zone_offset_s: -3_600 };
     runtime.next_hour = Some(ClusterTime(3_600_000));
     let (preferred_until, level_until) = (Some(ClusterTime(120_000)), Some(ClusterTime(180_000)));
-    runtime.startup = Startup { preferred_until, level: Some(1_000), level_until };
+    runtime.startup = Startup { preferred_until, is_recovery: true, level: Some(1_000), level_until };
     runtime.lease = LeaseLengths { present_ms: 1_000, earlier };
 }
 

@@ -42,9 +42,17 @@ pub(crate) fn parse(world: &mut World, first: &str, words: &mut Words) -> Parsed
             world.reason = Reason::new(&words.next("a reason")?);
             parse(world, &words.next("a command")?, words)
         }
+        "as" => {
+            world.requester = model::Requester::from_parts(words.next("an account")?, "laptop".into());
+            parse(world, &words.next("a command")?, words)
+        }
         "planned" => {
             let next_event = world.state.next_event() - u64::from(words.take("before-the-last-event"));
             Ok(LogCommand::Planned { next_event, command: asked(world, &words.next("a command")?, words)? })
+        }
+        "witness-latency" => {
+            let ms = words.next("a time")?.parse().map_err(|_| "a latency is so many ms")?;
+            Ok(MemberCommand::WitnessLatency { ms }.into())
         }
         "tick" => Ok(LogCommand::Tick),
         "compare" => Ok(LogCommand::Member(MemberCommand::Compare)),
@@ -135,6 +143,7 @@ fn node(world: &mut World, words: &mut Words) -> Parsed<LogCommand> {
         "join" => {
             let node = world.node(&name)?;
             let ignore = words.take("ignore-persistent-state");
+            world.lost_lease = words.take("lost-lease");
             return Ok(match sets::versions(words)? {
                 Some(versions) => world.join_with(node, ignore, versions),
                 None => world.join(node, ignore),

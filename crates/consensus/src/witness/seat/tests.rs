@@ -6,7 +6,18 @@ const TERM: u64 = 5;
 
 fn follower(tick: u64, leader_silent_ticks: usize) -> Moment {
     let (role, log) = (StateRole::Follower, (TERM, 20));
-    Moment { tick, term: TERM, role, log, committed: (0, 0), quorum: 2, nodes: 2, present: 1, caught_up: 1, leader_silent_ticks }
+    Moment {
+        tick,
+        term: TERM,
+        role,
+        log,
+        committed: (0, 0),
+        quorum: 2,
+        nodes: 2,
+        present: 1,
+        caught_up: 1,
+        leader_silent_ticks,
+    }
 }
 
 /// The seat of a leader of two nodes.
