@@ -92,9 +92,9 @@ impl Terminations {
     /// Ends what an earlier host has left, however long it takes.
     pub(crate) async fn end_remains(self: Rc<Self>) {
         // Other nodes may be waiting only as long as the earlier host had. What needs longer gets that afterwards.
-        self.end_noted(Start::release_limit, |_| false).await;
-        let mut pause = PAUSE_MIN;
-        while !self.end_noted(Start::call_limit, |_| false).await.is_empty() {
+        let (mut limit, mut pause): (fn(&Start) -> Duration, _) = (Start::release_limit, PAUSE_MIN);
+        while !self.end_noted(limit, |_| false).await.is_empty() {
+            limit = Start::call_limit;
             tokio::time::sleep(pause).await;
             pause = (pause * 2).min(PAUSE_MAX);
         }

@@ -1,6 +1,7 @@
 //! What a built-in resource type is: its name, its properties, and what the cluster has to know of it.
 
 use crate::ResourceType;
+use crate::leftover::{Leftover, LeftoverRule};
 use crate::ocf::{self, AgentName};
 use model::Version;
 use model::fold;
@@ -56,8 +57,8 @@ pub struct BuiltInType {
     pub taken_at_once: &'static [&'static str],
     /// Control codes that an online resource carries out.
     pub controls: &'static [u32],
-    /// What it starts may run where the resource host cannot end it, as by `systemctl start`: only its `terminate` does.
-    pub starts_elsewhere: bool,
+    /// What its resources may leave on a node whose processes are gone. It has no default: a wrong one would run something twice.
+    pub leftover: LeftoverRule,
     /// It can go to another node while it runs ([`ResourceType::receive`]).
     pub migrates: bool,
 }
@@ -67,6 +68,7 @@ impl BuiltInType {
     pub(crate) const fn new(
         name: &'static str,
         implementation: &'static str,
+        leftover: LeftoverRule,
         create: fn() -> Box<dyn ResourceType>,
     ) -> BuiltInType {
         BuiltInType {
@@ -85,9 +87,14 @@ impl BuiltInType {
             name_only: false,
             taken_at_once: &[],
             controls: &[],
-            starts_elsewhere: false,
+            leftover,
             migrates: false,
         }
+    }
+
+    /// What it starts may run where the resource host cannot end it, as by `systemctl start`: only its `terminate` does.
+    pub fn starts_elsewhere(&self) -> bool {
+        !matches!(self.leftover, LeftoverRule::Always(Leftover::Nothing))
     }
 
     /// Every private property that has an effect.

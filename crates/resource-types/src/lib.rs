@@ -50,7 +50,7 @@ pub use disk::{
     CHECK_DISK, NODE_IS_SILENT, SHARED_VOLUME, VOLUME_MEMBERS, WITNESS_DISK, member_name, volume_place, volume_places,
 };
 pub use disk::{DiskOrder, Disks, FileSystemCheck, MountOrder, Reservation};
-pub use leftover::{Leftover, leftover};
+pub use leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
 pub use names::{NameOrder, NamePlace, Names, Registration};
 pub use network_names::{NetworkNames, aliases};
 pub use probe::{ProbeAnswers, Probes, Question};

@@ -1,6 +1,6 @@
 //! What a host is told when it is to start an attempt.
 
-use crate::leftover::{Leftover, leftover};
+use crate::leftover::{Leftover, ResourceSettings};
 use crate::network_names::NetworkNames;
 use model::checkpoint::Checkpoint;
 use model::property::Property;
@@ -69,7 +69,8 @@ impl Start {
     }
 
     fn leftover(&self) -> Leftover {
-        leftover(&self.type_name, |name| self.property(name))
+        ResourceSettings { type_name: &self.type_name, level: self.level, property: &|name| self.property(name) }
+            .leftover()
     }
 
     /// The longest time for `terminate` when the node lets go of everything.

@@ -310,7 +310,7 @@ impl Config {
             characteristics: source.dword(keys::CHARACTERISTICS)?.unwrap_or(0)
                 | built_in.map_or(0, |known| known.characteristics),
             // At the first level it has no effect, so it need not wait for the second.
-            starts_elsewhere: resource_types::implementation(name).is_some_and(|known| known.starts_elsewhere),
+            starts_elsewhere: resource_types::implementation(name).is_some_and(|known| known.starts_elsewhere()),
         };
         let previous = self.types.insert(fold(name), Arc::new(of_type));
         if previous.is_some() {

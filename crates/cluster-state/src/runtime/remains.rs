@@ -15,7 +15,7 @@ use model::release::TERMINATE_TIMEOUT;
 use model::{
     ClusterTime, Epoch, GroupId, Incarnation, NOT_RELEASED, NodeId, Refused, ResourceId, Version, Win32Code, say,
 };
-use resource_types::Leftover;
+use resource_types::{Leftover, ResourceSettings};
 
 /// Something of the group may still run on this node, outside the processes of its resource host.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -23,7 +23,7 @@ pub struct Remains {
     pub node: NodeId,
     /// `terminate` has had its time by then. `None`: only the node's next life or an administrator ends the wait.
     pub until: Option<ClusterTime>,
-    /// The node fell silent with a file system of the group mounted, and `terminate` may never have been called.
+    /// The node fell silent with something exclusive of the group, such as a mounted file system, and `terminate` may never have been called.
     pub mounted: bool,
 }
 
@@ -107,7 +107,7 @@ impl State {
             return groups.contains(&(group, NOT_RELEASED)).then_some(Remains { node, until: None, mounted: false });
         }
         let running = || self.resources_of(group).iter().filter(|id| self.resource(**id).residue);
-        if running().any(|id| self.leftover(*id) == Leftover::Mount) {
+        if running().any(|id| self.leftover(*id) == Leftover::Exclusive) {
             return Some(Remains { node, until: None, mounted: true });
         }
         let waited_for = running().filter(|id| self.leftover(**id) == Leftover::Service);
@@ -128,11 +128,17 @@ impl State {
     }
 
     fn leftover(&self, resource: ResourceId) -> Leftover {
+        self.leftover_at(resource, self.version())
+    }
+
+    /// What the resource may leave, by the rules of a functional level.
+    pub fn leftover_at(&self, resource: ResourceId, version: Version) -> Leftover {
         let config = self.config.resource(resource);
-        match config.of_type.starts_elsewhere {
-            true => resource_types::leftover(&config.type_name, |name| self.private_as_set(resource, name)),
-            false => Leftover::Nothing,
+        if !config.of_type.starts_elsewhere {
+            return Leftover::Nothing;
         }
+        let property = |name: &str| self.private_as_set(resource, name);
+        ResourceSettings { type_name: &config.type_name, level: version.level.into(), property: &property }.leftover()
     }
 
     /// Whether a group waits for more than `ms` until what it may have left on the node is gone.

@@ -371,8 +371,8 @@ events! {
     720 "The type of an online resource reports a problem: for example, a name could not be registered, or the DHCP lease of an address not renewed."
         "Something outside the cluster, such as a name server, refuses or does not answer."
         "The event names the cause. The resource stays online, and the cluster tries again; `quorate resource show RESOURCE` shows whether the problem remains.";
-    740 "A group is not started, because its old node may still write to its file system."
-        "The old node stopped responding while it had a disk mounted that no reservation protects."
+    740 "A group is not started, because its old node may still use its disk or address."
+        "The old node stopped responding while it had a disk that no reservation protects, or an address of an agent."
         "Start the node again, or switch the machine off and confirm that: `quorate node confirm-off NODE`.";
     743 "A file that follows a resource could not be saved."
         "It is too large, or cannot be read."

@@ -599,9 +599,9 @@ sentences! {
     720 ResourceSays { resource node text } "Resource \"{resource}\" on {node}: {text}.";
 
     // File systems of a node that fell silent.
-    740 GroupWaitsForMount { group node next } "Group \"{group}\" is not started: {node} fell silent with a file system of it mounted, and may still write to it. It starts when {node} has joined again, or when an administrator says that the machine is off: `{next}`.";
-    741 MountMayBeThere { node next } "{node} fell silent and may still have its file system mounted; when that machine is off: `{next}`";
-    742 MountMayBeLeftOnNode { node group } "{node} fell silent and may still have a file system of group \"{group}\" mounted; make sure that the machine is off, and say so";
+    740 GroupWaitsForMount { group node next } "Group \"{group}\" is not started: {node} fell silent, and may still use a disk or an address of it. It starts when {node} has joined again, or when an administrator says that the machine is off: `{next}`.";
+    741 MountMayBeThere { node next } "{node} fell silent and may still use its disk or address; when that machine is off: `{next}`";
+    742 MountMayBeLeftOnNode { node group } "{node} fell silent and may still use a disk or an address of group \"{group}\"; make sure that the machine is off, and say so";
 
     // Files that move with a resource.
     743 FileIsNotSaved { path resource why } "The file {path} of resource \"{resource}\" is not saved: {why}.";

@@ -9,9 +9,11 @@ use crate::failure::Failure;
 use crate::render;
 use crate::view::{LogLineView, ResourceDetailView, ResourceView};
 use crate::wait::{self, ResourceGoal};
-use client::{Object, Reply};
+use client::{Object, PropertyScope, Reply};
 use model::flags::{OfflineResourceFlags, OnlineResourceFlags};
-use model::{Refusal, ResourceState, shell_word};
+use model::{Refusal, ResourceState, fold, shell_word};
+use resource_types::LEFTOVER;
+use resource_types::ocf::AgentName;
 use serde::Serialize;
 
 /// Lines of its log that are shown with a resource that has failed.
@@ -31,6 +33,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
                     failure.next(format!("quorate resource-type properties {} --private", shell_word(&type_name)))
                 );
             }
+            warn_of_unknown_agent(session, &name, &type_name).await?;
             show(session, &id).await
         }
         Arguments::Delete { resource } => {
@@ -94,6 +97,23 @@ pub(super) async fn set_first(
     for (scope, changes) in properties::changes(session, object, &set).await? {
         session.client.set_properties(object, scope, changes).await?;
     }
+    Ok(())
+}
+
+async fn warn_of_unknown_agent(session: &Session<'_>, resource: &str, type_name: &str) -> Result<(), Failure> {
+    if !AgentName::parse(type_name).is_ok_and(|agent| !agent.is_classified()) {
+        return Ok(());
+    }
+    for object in [Object::Resource(resource), Object::ResourceType(type_name)] {
+        let properties = session.client.properties(object, PropertyScope::Private).await?;
+        if properties.iter().any(|property| fold::equals(&property.name, LEFTOVER)) {
+            return Ok(());
+        }
+    }
+    let next = format!("quorate resource set {} {LEFTOVER}=exclusive", shell_word(resource));
+    session.output.warn(&format!(
+        "It is not known what {type_name} leaves on a lost node. Set {LEFTOVER} to none, to service, or, if it holds a disk or an address: {next}"
+    ));
     Ok(())
 }
 

@@ -1,7 +1,9 @@
 //! OCF agents as resource types: with an agent of the tests' own, which needs no package (`ocf/keeper`).
 
 use crate::support::{DEADLINE, DevRun, kill, quorate, stderr, stdout, wait_until};
+use agents::{Action, Definition};
 use lab::write_script;
+use resource_types::ocf::AgentName;
 use rustix::process::Signal;
 use std::fs;
 use std::os::unix::fs::{PermissionsExt, symlink};
@@ -139,6 +141,54 @@ fn a_service_that_was_restarted_by_hand_is_replaced() {
     wait_until("the cluster has stopped it", DEADLINE, || by_hand.try_wait().unwrap());
     let events = dev.json(&["events", "--for", "kept"]).to_string();
     assert!(events.contains("was started outside"), "{events}");
+}
+
+#[test]
+fn an_unknown_agent_is_warned_of_until_its_leftover_is_declared() {
+    let machine = Machine::new();
+    let dev = machine.cluster("1");
+    let created = create(&dev, "ocf:mine:keeper", &[&folder_is(&machine.folder())]);
+    assert!(stderr(&created).contains("Leftover=exclusive"), "{}", stderr(&created));
+    let is_warned_of = || stdout(&dev.run(&["validate"])).contains("what ocf:mine:keeper leaves");
+    assert!(is_warned_of());
+    refused(&dev.run(&["resource", "set", "kept", "Leftover=exlusive"]), "none, service or exclusive");
+    dev.json(&["resource-type", "set", "ocf:mine:keeper", "--private", "Leftover=none"]);
+    assert!(!is_warned_of());
+    let second = dev.run(&["resource", "create", "second", "--group", "G", "--type", "ocf:mine:keeper"]);
+    assert_eq!(stderr(&second), "");
+}
+
+#[test]
+fn every_installed_agent_of_resource_agents_is_refused_or_classified() {
+    let Ok(files) = fs::read_dir("/usr/lib/ocf/resource.d/heartbeat") else {
+        return lab::skip("install resource-agents");
+    };
+    // They are only read: some call their cloud whenever they run.
+    for file in files.map(Result::unwrap).filter(|file| !file.file_name().to_string_lossy().starts_with('.')) {
+        let agent = AgentName::parse(&format!("ocf:heartbeat:{}", file.file_name().display())).unwrap();
+        let promotes = String::from_utf8_lossy(&fs::read(file.path()).unwrap()).contains(r#"name="promote""#);
+        let promote = Action { name: "promote".into(), timeout: None, interval: None, depth: 0 };
+        let actions = promotes.then_some(promote).into_iter().collect();
+        let definition = Definition { meaning: String::new(), parameters: Vec::new(), actions };
+        assert!(agent.is_classified() || agents::check_allowed(&agent, &definition).is_err(), "{agent}");
+    }
+}
+
+#[test]
+fn a_reload_that_replaces_the_service_is_no_restart_by_hand() {
+    let machine = Machine::new();
+    let replace = r#"reload-agent) old=$(cat "$folder/pid"); sleep 100000 >/dev/null 2>&1 & echo $! > "$folder/new"; mv "$folder/new" "$folder/pid"; kill "$old"; greet ;;"#;
+    machine.write_agent("mine/forker", "reload-agent) greet ;;", replace);
+    let dev = machine.cluster("1");
+    done(&create(&dev, "ocf:mine:forker", &[&folder_is(&machine.folder()), "Leftover=none"]));
+    let attempt = || dev.json(&["resource", "show", "kept"])["attempt"].clone();
+    dev.json(&["resource", "online", "kept"]);
+    let first = attempt();
+    dev.json(&["resource", "set", "kept", "greeting=again"]);
+    wait_until("it is checked twice after the reload", DEADLINE, || {
+        (machine.text("calls").split_once("reload-agent")?.1.matches("monitor").count() >= 2).then_some(())
+    });
+    assert_eq!((attempt(), machine.text("calls").contains("stop")), (first, false));
 }
 
 #[test]

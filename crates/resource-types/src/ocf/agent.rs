@@ -26,8 +26,8 @@ pub(crate) struct OcfAgent {
     thorough: Thorough,
     /// Of its data, where that says which programs the agent needs.
     version: OnceCell<String>,
-    /// The call of `start`, if it has left processes and TerminateTimeout=0 says that they are the whole service.
-    service: RefCell<Option<Box<dyn Process>>>,
+    /// The calls of `start` and of reloads that have left processes, if those are the whole service: the resource starts nothing elsewhere.
+    service: RefCell<Vec<Box<dyn Process>>>,
 }
 
 /// What is known of the agent's thorough check since the start.
@@ -156,9 +156,9 @@ impl OcfAgent {
             (process, exit)
         };
         process.output_received().await;
-        if exit.success() && action == Action::Start {
+        if exit.success() && matches!(action, Action::Start | Action::Reload | Action::ReloadAgent) {
             match !context.start.starts_elsewhere() && process.left_behind().await > 0 {
-                true => drop(self.service.replace(Some(process))),
+                true => self.service.borrow_mut().push(process),
                 false => process.keep(),
             }
         } else {
@@ -208,7 +208,8 @@ impl OcfAgent {
 
     /// A service that somebody has restarted by hand is none of the host's processes, and would outlive the lease.
     fn check_is_own(&self) -> Result<(), Failure> {
-        if self.service.borrow().as_ref().is_some_and(|service| service.is_gone()) {
+        let calls = self.service.borrow();
+        if !calls.is_empty() && calls.iter().all(|call| call.is_gone()) {
             let message = "the processes that the cluster started have ended, and what runs now was started outside it";
             return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
         }

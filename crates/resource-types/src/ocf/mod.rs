@@ -5,6 +5,7 @@
 //! resource host runs. What an agent says of itself is read by the crate `agents`.
 
 mod agent;
+mod classes;
 mod debian;
 mod name;
 mod reload;
@@ -20,6 +21,7 @@ pub use variables::{
 };
 
 use crate::built_in::BuiltInType;
+use crate::leftover::{LEFTOVER_PROPERTY, LeftoverRule};
 use model::property::Range;
 use model::property::row::{dword, list, text};
 use model::release::{TERMINATE_TIMEOUT, TERMINATE_TIMEOUT_MS};
@@ -27,6 +29,7 @@ use model::release::{TERMINATE_TIMEOUT, TERMINATE_TIMEOUT_MS};
 /// What runs a resource of every `ocf:` type. The cluster learns of each such type when it is first used, so this is no row of the built-in ones.
 pub(crate) static TYPE: BuiltInType = BuiltInType {
     optional: &[
+        LEFTOVER_PROPERTY,
         dword(MONITOR_DEPTH, 0, Range::Any, "the depth of the agent's `monitor` that is the thorough check; 0 is the cheap one"),
         dword(MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS as u64, Range::Any, "how long a `monitor` of the agent may take").unit("ms"),
         text(RELOAD_ACTION, "the action by which the agent takes changed parameters of an online resource"),
@@ -39,8 +42,7 @@ pub(crate) static TYPE: BuiltInType = BuiltInType {
         )
         .unit("ms"),
     ],
-    starts_elsewhere: true,
-    ..BuiltInType::new("ocf", "ocf", || Box::<agent::OcfAgent>::default())
+    ..BuiltInType::new("ocf", "ocf", LeftoverRule::Depends(classes::leftover), || Box::<agent::OcfAgent>::default())
 };
 
 /// How agents mark the line that says why.

@@ -3,6 +3,7 @@
 
 use crate::Context;
 use crate::built_in::{BuiltInType, CAN_BE_QUORUM};
+use crate::leftover::{Leftover, LeftoverRule};
 use crate::standing::Standing;
 use model::property::row::text;
 
@@ -20,7 +21,9 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     ],
     level: 2,
     characteristics: CAN_BE_QUORUM,
-    ..BuiltInType::new(CLOUD_WITNESS, "cloud-witness", || Box::new(Standing(check)))
+    ..BuiltInType::new(CLOUD_WITNESS, "cloud-witness", LeftoverRule::Always(Leftover::Nothing), || {
+        Box::new(Standing(check))
+    })
 };
 
 fn check(context: &Context) -> Result<(), String> {

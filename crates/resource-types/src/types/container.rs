@@ -8,6 +8,7 @@ use crate::built_in::BuiltInType;
 use crate::command_line::split_command_line;
 use crate::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
 use crate::last_words::LastWords;
+use crate::leftover::{Leftover, LeftoverRule};
 use crate::process::{Exit, Identity, LineReceiver, Process, ProcessCommand};
 use crate::system_service::HeldGroup;
 use crate::{Call, Context, Failure, ResourceType, short_command};
@@ -30,7 +31,9 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
         dword(TERMINATE_DELAY, 10_000, Range::Any, "how long it may take to stop before it is killed").unit("ms"),
     ],
     level: 2,
-    ..BuiltInType::new("Container", "container", || Box::<Container>::default())
+    ..BuiltInType::new("Container", "container", LeftoverRule::Always(Leftover::Nothing), || {
+        Box::<Container>::default()
+    })
 };
 
 const TERMINATE_DELAY: &str = "TerminateDelay";

@@ -5,6 +5,7 @@
 use crate::built_in::{BuiltInType, ResourceClass};
 use crate::disk::DiskOrder;
 use crate::file_system::{self, MOUNT_OPTIONS, RUN_CHECK};
+use crate::leftover::{Leftover, LeftoverRule};
 use crate::process::{LineReceiver, ProcessCommand, Stream};
 use crate::{Call, Context, Failure, Identity, ResourceType, short_command};
 use model::Win32Code;
@@ -23,8 +24,7 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     level: 2,
     class: ResourceClass::Storage,
     is_alive_poll_interval_ms: 10_000,
-    starts_elsewhere: true,
-    ..BuiltInType::new(DRBD, "drbd-disk", || Box::<Drbd>::default())
+    ..BuiltInType::new(DRBD, "drbd-disk", LeftoverRule::Always(Leftover::Exclusive), || Box::<Drbd>::default())
 };
 
 /// The name of the type.

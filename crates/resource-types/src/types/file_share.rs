@@ -1,6 +1,7 @@
 //! `File Share`: a folder that clients use over the network, by SMB ([`crate::smb`]) or NFS ([`crate::nfs`]).
 
 use crate::built_in::BuiltInType;
+use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
 use crate::nfs::Export;
 use crate::shared_program::SharedProgram;
 use crate::smb::{self, SmbShare};
@@ -59,14 +60,18 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
         ),
     ],
     level: 2,
-    starts_elsewhere: true,
-    ..BuiltInType::new(FILE_SHARE, "file-share", || Box::<FileShare>::default())
+    ..BuiltInType::new(FILE_SHARE, "file-share", LeftoverRule::Depends(leftover), || Box::<FileShare>::default())
 };
+
+/// An export of NFS is in the kernel, but no client finds it without the group's address.
+fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
+    if is_nfs(resource.text(FILE_SHARE_PROTOCOL)) { Leftover::Fenced } else { Leftover::Nothing }
+}
 
 /// What a look at the folder may take: a file system that hangs is one that does not work.
 const LOOK_LIMIT: Duration = Duration::from_secs(10);
 
-pub fn is_nfs(protocol: &str) -> bool {
+fn is_nfs(protocol: &str) -> bool {
     protocol.trim().eq_ignore_ascii_case("nfs")
 }
 

@@ -2,6 +2,7 @@
 //! (docs/decisions/0015-witness.md); the resource says whether the directory can be reached.
 
 use crate::built_in::{BuiltInType, CAN_BE_QUORUM};
+use crate::leftover::{Leftover, LeftoverRule};
 use crate::process::{Identity, ProcessCommand};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
@@ -21,7 +22,9 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     ],
     level: 2,
     characteristics: CAN_BE_QUORUM,
-    ..BuiltInType::new(FILE_SHARE_WITNESS, "file-share-witness", || Box::<FileShareWitness>::default())
+    ..BuiltInType::new(FILE_SHARE_WITNESS, "file-share-witness", LeftoverRule::Always(Leftover::Nothing), || {
+        Box::<FileShareWitness>::default()
+    })
 };
 
 #[derive(Default)]

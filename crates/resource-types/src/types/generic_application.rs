@@ -4,6 +4,7 @@
 use crate::built_in::BuiltInType;
 use crate::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
 use crate::last_words::LastWords;
+use crate::leftover::{Leftover, LeftoverRule};
 use crate::process::{Exit, Process, Signal};
 use crate::surroundings::{self, Surroundings};
 use crate::{Call, Context, Failure, ResourceType, short_command};
@@ -37,7 +38,9 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
         "how long the program may take to end after StopSignal, before it gets SIGKILL",
     )
     .unit("ms")],
-    ..BuiltInType::new("Generic Application", "generic-application", || Box::<GenericApplication>::default())
+    ..BuiltInType::new("Generic Application", "generic-application", LeftoverRule::Always(Leftover::Nothing), || {
+        Box::<GenericApplication>::default()
+    })
 };
 
 const STOP_SIGNAL: &str = "StopSignal";

@@ -11,6 +11,7 @@
 
 use crate::built_in::BuiltInType;
 use crate::last_words::LastWords;
+use crate::leftover::{LEFTOVER_PROPERTY, Leftover, LeftoverRule, ResourceSettings};
 use crate::process::{Identity, LineReceiver, ProcessCommand, Signal, Stream};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
@@ -23,16 +24,19 @@ use std::time::Duration;
 
 pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[text("ScriptFilepath", "the executable that is called").required()],
-    optional: &[dword(
+    optional: &[LEFTOVER_PROPERTY, dword(
         TERMINATE_TIMEOUT,
         TERMINATE_TIMEOUT_MS as u64,
         Range::Any,
         "how long `terminate` may take when the node lets go of everything; 0 for a script that starts nothing outside its own processes",
     )
     .unit("ms")],
-    starts_elsewhere: true,
-    ..BuiltInType::new("Generic Script", "generic-script", || Box::<GenericScript>::default())
+    ..BuiltInType::new("Generic Script", "generic-script", LeftoverRule::Depends(leftover), || Box::<GenericScript>::default())
 };
+
+fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
+    resource.declared().unwrap_or(Leftover::Service)
+}
 
 /// How long the rest of a call's process group gets to disappear once it was killed.
 const GROUP_PATIENCE: Duration = Duration::from_secs(2);
@@ -45,13 +49,13 @@ struct GenericScript;
 
 /// What becomes of processes that a call leaves in the background.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Leftover {
+enum Background {
     Keep,
     Kill,
 }
 
 impl GenericScript {
-    async fn call(&self, context: &Context, entry: &str, leftover: Leftover) -> Result<(), Failure> {
+    async fn call(&self, context: &Context, entry: &str, background: Background) -> Result<(), Failure> {
         let path = context.start.text("ScriptFilepath");
         if path.is_empty() {
             return Err(Failure::new(
@@ -78,7 +82,7 @@ impl GenericScript {
         if let Some(locked) = locked.take() {
             context.lock(locked);
         }
-        if exit.success() && leftover == Leftover::Keep {
+        if exit.success() && background == Background::Keep {
             process.keep();
         } else {
             process.signal_group(Signal::KILL);
@@ -104,33 +108,33 @@ fn remember_lock(next: LineReceiver, locked: Rc<Cell<Option<bool>>>) -> LineRece
 
 impl ResourceType for GenericScript {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.call(context, "open", Leftover::Kill))
+        Box::pin(self.call(context, "open", Background::Kill))
     }
 
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.call(context, "online", Leftover::Keep))
+        Box::pin(self.call(context, "online", Background::Keep))
     }
 
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.call(context, "offline", Leftover::Kill))
+        Box::pin(self.call(context, "offline", Background::Kill))
     }
 
     fn terminate<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.call(context, "terminate", Leftover::Kill))
+        Box::pin(self.call(context, "terminate", Background::Kill))
     }
 
     fn looks_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.call(context, "looks-alive", Leftover::Kill))
+        Box::pin(self.call(context, "looks-alive", Background::Kill))
     }
 
     fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.call(context, "is-alive", Leftover::Kill))
+        Box::pin(self.call(context, "is-alive", Background::Kill))
     }
 
     fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()> {
         Box::pin(async {
             // Its result changes nothing.
-            if let Err(failure) = self.call(context, "close", Leftover::Kill).await {
+            if let Err(failure) = self.call(context, "close", Background::Kill).await {
                 context.log(Stream::Host, &format!("`close` failed: {}", failure.message));
             }
             let _ = std::fs::remove_dir(context.resource_directory());

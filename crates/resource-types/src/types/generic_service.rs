@@ -2,6 +2,7 @@
 //! the resource, only the cluster starts the service, on every node.
 
 use crate::built_in::BuiltInType;
+use crate::leftover::{Leftover, LeftoverRule};
 use crate::system_service::{RunningService, ServiceOrder};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
@@ -14,7 +15,9 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
         dword("UseNetworkName", 0, SWITCH, "the service sees the network name of its group as the name of its machine"),
     ],
     level: 2,
-    ..BuiltInType::new(GENERIC_SERVICE, "generic-service", || Box::<GenericService>::default())
+    ..BuiltInType::new(GENERIC_SERVICE, "generic-service", LeftoverRule::Always(Leftover::Nothing), || {
+        Box::<GenericService>::default()
+    })
 };
 
 /// The name of the type.

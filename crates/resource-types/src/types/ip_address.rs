@@ -5,6 +5,7 @@ use crate::address::{AddressLease, AddressOrder, LeaseOrder, NetworkChoice, Serv
 use crate::built_in::{BuiltInType, ResourceClass};
 use crate::description::Description;
 use crate::first_of::first_of;
+use crate::leftover::{Leftover, LeftoverRule};
 use crate::load_balancer::{PROBE_PORT, PROBE_THRESHOLD, Probed};
 use crate::start::Start;
 use crate::{Call, Context, Failure, ResourceType};
@@ -39,7 +40,9 @@ pub(super) const IPV4_TYPE: BuiltInType = BuiltInType {
     subclass: SUBCLASS,
     taken_at_once: &[PROBE_PORT, PROBE_THRESHOLD],
     controls: &[RENEW_LEASE],
-    ..BuiltInType::new("IP Address", "ip-address", || Box::new(IpAddress::new(read_ipv4)))
+    ..BuiltInType::new("IP Address", "ip-address", LeftoverRule::Always(Leftover::Nothing), || {
+        Box::new(IpAddress::new(read_ipv4))
+    })
 };
 
 pub(super) const IPV6_TYPE: BuiltInType = BuiltInType {
@@ -53,7 +56,9 @@ pub(super) const IPV6_TYPE: BuiltInType = BuiltInType {
     ],
     class: ResourceClass::Network,
     subclass: SUBCLASS,
-    ..BuiltInType::new("IPv6 Address", "ipv6-address", || Box::new(IpAddress::new(read_ipv6)))
+    ..BuiltInType::new("IPv6 Address", "ipv6-address", LeftoverRule::Always(Leftover::Nothing), || {
+        Box::new(IpAddress::new(read_ipv6))
+    })
 };
 
 /// CLUS_RESSUBCLASS_SHARED.

@@ -23,7 +23,7 @@ use crate::built_in::BuiltInType;
 pub use cloud_witness::CLOUD_WITNESS;
 pub use drbd::{DRBD, DRBD_RESOURCE, DrbdCopies};
 pub(crate) use file_share::{
-    CLIENTS, MAX_USERS, OPTIONS, READ_ONLY, REMARK, SHARE_FLAGS, SHARE_NAME, STATE_DIRECTORY, folder, is_nfs,
+    CLIENTS, MAX_USERS, OPTIONS, READ_ONLY, REMARK, SHARE_FLAGS, SHARE_NAME, STATE_DIRECTORY, folder,
 };
 pub use file_share::{FILE_SHARE, FILE_SHARE_ADDRESSES, FILE_SHARE_PROTOCOL, FILE_SHARE_SERVER};
 pub use file_share_witness::{FILE_SHARE_WITNESS, SHARE_PATH};

@@ -5,6 +5,7 @@
 
 use crate::built_in::{BuiltInType, ResourceClass};
 use crate::description::Description;
+use crate::leftover::{Leftover, LeftoverRule};
 use crate::names::{ADDRESS_PROVIDERS, NameOrder, NamePlace, Registration};
 use crate::network_names::aliases;
 use crate::start::Start;
@@ -49,7 +50,9 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     name_only: true,
     taken_at_once: &[ALIASES, TTL, REVERSE, ALL_ADDRESSES],
     controls: &[REGISTER_DNS_RECORDS],
-    ..BuiltInType::new(NETWORK_NAME, "network-name", || Box::<NetworkName>::default())
+    ..BuiltInType::new(NETWORK_NAME, "network-name", LeftoverRule::Always(Leftover::Nothing), || {
+        Box::<NetworkName>::default()
+    })
 };
 
 /// The name of the type.

@@ -10,6 +10,7 @@ use crate::built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass};
 use crate::disk::{CHECK_DISK, NODE_IS_SILENT, SHARED_VOLUME, WITNESS_DISK, volume_place};
 use crate::disk::{DiskOrder, MountOrder, Reservation};
 use crate::file_system::{self, MOUNT_OPTIONS, RUN_CHECK};
+use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
 use crate::shared_volume::Served;
 use crate::{Call, Context, Failure, ResourceType};
 use model::property::row::{SWITCH, dword, list, text};
@@ -38,9 +39,14 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     subclass: SUBCLASS,
     is_alive_poll_interval_ms: 10_000,
     controls: &[SET_BACKUP_MODE, CHECK_DISK],
-    starts_elsewhere: true,
-    ..BuiltInType::new(PHYSICAL_DISK, "physical-disk", || Box::<PhysicalDisk>::default())
+    ..BuiltInType::new(PHYSICAL_DISK, "physical-disk", LeftoverRule::Depends(leftover), || {
+        Box::<PhysicalDisk>::default()
+    })
 };
+
+fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
+    if resource.is_off(USE_RESERVATIONS) { Leftover::Exclusive } else { Leftover::Fenced }
+}
 
 /// The name of the type.
 pub const PHYSICAL_DISK: &str = "Physical Disk";

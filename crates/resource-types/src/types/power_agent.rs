@@ -3,6 +3,7 @@
 
 use crate::Context;
 use crate::built_in::BuiltInType;
+use crate::leftover::{Leftover, LeftoverRule};
 use crate::standing::Standing;
 use model::property::row::text;
 
@@ -18,7 +19,9 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
         ),
     ],
     level: 2,
-    ..BuiltInType::new(POWER_AGENT, "power-agent", || Box::new(Standing(check)))
+    ..BuiltInType::new(POWER_AGENT, "power-agent", LeftoverRule::Always(Leftover::Nothing), || {
+        Box::new(Standing(check))
+    })
 };
 
 /// Agents of `fence-agents` 4.12 that switch nothing off.

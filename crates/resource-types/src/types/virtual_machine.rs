@@ -9,6 +9,7 @@ use crate::command_line::split_command_line;
 use crate::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
 use crate::installed::find_program;
 use crate::last_words::LastWords;
+use crate::leftover::{Leftover, LeftoverRule};
 use crate::machine_image::format_of;
 use crate::process::{Exit, Identity, LineReceiver, Process, ProcessCommand};
 use crate::start::Start;
@@ -43,7 +44,9 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     ],
     level: 2,
     migrates: true,
-    ..BuiltInType::new("Virtual Machine", "virtual-machine", || Box::<VirtualMachine>::default())
+    ..BuiltInType::new("Virtual Machine", "virtual-machine", LeftoverRule::Always(Leftover::Nothing), || {
+        Box::<VirtualMachine>::default()
+    })
 };
 
 const TERMINATE_DELAY: &str = "TerminateDelay";

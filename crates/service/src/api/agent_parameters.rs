@@ -8,10 +8,12 @@ use cluster_state::command::{BatchStep, Command, PropertyChange, PropertyScope, 
 use model::fold::Folded;
 use model::hive::{Key, join};
 use model::limit::milliseconds;
+use model::release::TERMINATE_TIMEOUT;
 use model::{ObjectKind, Refusal, Value, Win32Code, fold, shell_word};
 use proto::client as wire;
 use proto::command::value_to_wire;
 use resource_types::ocf::{AgentName, MONITOR_DEPTH, MONITOR_TIMEOUT, RELOAD_ACTION, RELOADABLE, is_parameter};
+use resource_types::{LEFTOVER, Leftover};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -30,7 +32,7 @@ const BOOLEAN: &str = "boolean";
 const DEADLOCK_MIN: Duration = Duration::from_secs(30);
 
 /// What is written below the key of the type.
-pub(super) fn steps_of(definition: &Definition) -> Vec<BatchStep> {
+pub(super) fn steps_of(type_name: &str, definition: &Definition) -> Vec<BatchStep> {
     let set = |name: &str, value: Value| BatchStep::SetValue { name: name.into(), value };
     let text = |name: &str, text: &str| (!text.is_empty()).then(|| set(name, Value::Sz(text.into())));
     let ms = |name: &str, time: Duration| set(name, Value::Dword(milliseconds(time)));
@@ -40,6 +42,8 @@ pub(super) fn steps_of(definition: &Definition) -> Vec<BatchStep> {
     }
     steps.push(BatchStep::CreateKey { path: PARAMETERS.into() });
     steps.extend(definition.timeout(&["monitor"]).map(|limit| ms(MONITOR_TIMEOUT, limit)));
+    let terminate_timeout_ms = AgentName::parse(type_name).ok().and_then(|agent| agent.terminate_timeout_ms());
+    steps.extend(terminate_timeout_ms.map(|ms| set(TERMINATE_TIMEOUT, Value::Dword(ms))));
     steps.extend(definition.thorough_check().map(|check| set(MONITOR_DEPTH, Value::Dword(check.depth))));
     if let Some(action) = definition.reload_action() {
         let taken = definition.parameters.iter().filter(|parameter| parameter.reloadable);
@@ -155,16 +159,30 @@ fn check_command(state: &State, made: &Made, command: &mut Command) -> Result<()
     let Some(type_name) = type_of(state, made, kind, object) else { return Ok(()) };
     let Some(agent) = agent(state, &type_name) else { return Ok(()) };
     for change in changes {
-        if let Some(parameter) = agent.subkey(&change.name) {
-            change.name = parameter.name().into();
-            check_value(parameter, change).map_err(|message| {
-                let noun = if kind == ObjectKind::Resource { "resource" } else { "resource-type" };
-                let next = format!("quorate {noun} properties {} --private", shell_word(object));
-                Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next(next)
-            })?;
-        }
+        let checked = match agent.subkey(&change.name) {
+            Some(parameter) => {
+                change.name = parameter.name().into();
+                check_value(parameter, change)
+            }
+            None => check_leftover(change),
+        };
+        checked.map_err(|message| {
+            let noun = if kind == ObjectKind::Resource { "resource" } else { "resource-type" };
+            let next = format!("quorate {noun} properties {} --private", shell_word(object));
+            Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next(next)
+        })?;
     }
     Ok(())
+}
+
+fn check_leftover(change: &PropertyChange) -> Result<(), String> {
+    match change.value.as_ref().filter(|_| fold::equals(&change.name, LEFTOVER)) {
+        None => Ok(()),
+        Some(Value::Sz(word) | Value::ExpandSz(word)) if word.is_empty() || Leftover::from_word(word).is_some() => {
+            Ok(())
+        }
+        Some(_) => Err(format!("{LEFTOVER} has to be none, service or exclusive")),
+    }
 }
 
 fn check_value(parameter: &Key, change: &PropertyChange) -> Result<(), String> {
@@ -208,7 +226,7 @@ mod tests {
     fn parameters_have_keys_and_the_clusters_own_names_stay_free() {
         let parameters = vec![parameter("port", ValueType::Integer), parameter("MonitorDepth", ValueType::Text)];
         let definition = Definition { meaning: "x".into(), parameters, actions: Vec::new() };
-        let steps = steps_of(&definition);
+        let steps = steps_of("ocf:mine:keeper", &definition);
         let keys = steps.iter().filter_map(|step| match step {
             BatchStep::CreateKey { path } => Some(path.as_str()),
             _ => None,

@@ -61,7 +61,7 @@ impl ClientApi {
 
     async fn describe(&self, request: Request, type_name: &str, definition: &Definition) -> Result<(), Refusal> {
         let root = Object::ResourceType(type_name.into()).path();
-        let command = Command::Registry(RegistryCommand::Batch { root, steps: steps_of(definition) });
+        let command = Command::Registry(RegistryCommand::Batch { root, steps: steps_of(type_name, definition) });
         self.router.execute(request, command.into()).await.map(drop)
     }
 

@@ -22,6 +22,7 @@ pub fn findings(published: &Published, me: NodeId, own: &MachineFacts, answers: 
     }
     findings.push(votes(published));
     findings.extend(state.groups_by_name().filter_map(|group| places(state, group.id)));
+    findings.extend(super::leftovers::findings(state));
     if state.upgrade_target().is_some_and(|target| target.level > state.version().level) {
         let text = "every node can run a higher functional level";
         findings.push(finding(Warning, "", "functional level", text, "quorate cluster upgrade"));

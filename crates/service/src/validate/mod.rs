@@ -5,6 +5,7 @@
 
 mod cluster;
 mod hourly;
+mod leftovers;
 mod machine;
 mod watchdog;
 

@@ -1,0 +1,33 @@
+//! Resources that could still run on a silent node when their group starts elsewhere, because the cluster misjudges what they leave.
+
+use super::finding;
+use cluster_state::State;
+use model::level::THIS_PROGRAM;
+use model::shell_word;
+use proto::client::{Finding, Severity};
+use resource_types::ocf::AgentName;
+use resource_types::{LEFTOVER, Leftover};
+use std::collections::BTreeMap;
+
+const CHECK: &str = "leftover";
+
+/// One for each resource type at most.
+pub fn findings(state: &State) -> Vec<Finding> {
+    let mut found = BTreeMap::new();
+    for resource in state.config().resources.values() {
+        let (id, name, type_name) = (resource.id, &resource.name, &resource.type_name);
+        let is_exclusive = |version| state.leftover_at(id, version) == Leftover::Exclusive;
+        let is_unknown = AgentName::parse(type_name).is_ok_and(|agent| !agent.is_classified());
+        let (text, next) = if is_unknown && state.private_sz(id, LEFTOVER).is_none_or(|word| word.is_empty()) {
+            let text = format!("it is not known what {type_name} leaves on a lost node: none, service or exclusive");
+            (text, format!("quorate resource-type set {} --private {LEFTOVER}=exclusive", shell_word(type_name)))
+        } else if is_exclusive(THIS_PROGRAM.highest) && !is_exclusive(state.version()) {
+            let text = format!("at this functional level, {name} may start while a silent node still has it");
+            (text, "quorate cluster upgrade".to_owned())
+        } else {
+            continue;
+        };
+        found.entry(type_name).or_insert_with(|| finding(Severity::Warning, "", CHECK, text, &next));
+    }
+    found.into_values().collect()
+}
