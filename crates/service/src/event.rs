@@ -2,6 +2,7 @@
 
 use crate::hand_over::Asked;
 use crate::peers::Resolved;
+use crate::split_brain::SplitBrain;
 use crate::stop::StopRequest;
 use address::Interfaces;
 use cluster_state::command::LogCommand;
@@ -18,9 +19,16 @@ pub enum Event {
     Input(Input),
     /// A client's request; the answer comes when its entry is applied, or at once when this node does not lead.
     /// `arrived`: it may have waited here long, when the service stood still.
-    Request { request: Request, command: LogCommand, answer: oneshot::Sender<Answer>, arrived: BootTime },
+    Request {
+        request: Request,
+        command: LogCommand,
+        answer: oneshot::Sender<Answer>,
+        arrived: BootTime,
+    },
     /// A linearizable read.
-    Read { answer: oneshot::Sender<Answer> },
+    Read {
+        answer: oneshot::Sender<Answer>,
+    },
     /// The resource host said that everything is gone and that it will start nothing any more.
     HostFinished(Released),
     /// The resource host is to know that these are the properties of an attempt that it runs.
@@ -48,7 +56,10 @@ pub enum Event {
     /// What that program can run, if it understands what it would find; if not, why.
     NextProgramAsked(Result<VersionRange, String>),
     /// That node knows that this one was evicted.
-    Evicted { by: NodeId },
+    Evicted {
+        by: NodeId,
+    },
+    SplitBrain(SplitBrain),
     /// The disk failed or is damaged: the service cannot go on.
     Fatal(String),
 }

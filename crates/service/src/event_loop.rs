@@ -211,6 +211,7 @@ impl EventLoop {
             Event::Stop(request) => self.asked_to_stop(now, request),
             Event::HandOver(asked) => self.begin_hand_over(asked),
             Event::NextProgramAsked(answer) => self.next_program_asked(now, answer),
+            Event::SplitBrain(seen) => self.report_split_brain(now, seen),
             Event::Evicted { by } => self.called_evicted(now, by),
             Event::Fatal(reason) => self.memory.ended = Some(Ended::Fatal(reason)),
         }

@@ -68,8 +68,8 @@ impl PeerHandler for FromPeers {
         self.api.router.latest.get().state.has_evicted(voter)
     }
 
-    fn has_left_behind(&self, cluster: Guid) -> bool {
-        self.api.router.latest.get().state.has_left_behind(cluster)
+    fn forced_from(&self) -> Vec<Guid> {
+        self.api.router.latest.get().state.forced_from()
     }
 
     async fn validate(&self, asked: ValidateRequest) -> ValidateReply {

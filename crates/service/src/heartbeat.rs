@@ -12,6 +12,7 @@ use crate::proof::{Proofs, Proved};
 use crate::recency::Recency;
 use crate::released::{Heard, Verifier};
 use crate::speaking::Speaking;
+use crate::split_brain::{Lives, SplitBrain};
 use bytes::Bytes;
 use consensus::Beat;
 use membership::input::{ConsensusView, Input, MembersView};
@@ -166,6 +167,7 @@ impl Heartbeats {
             others: BTreeMap::new(),
             doubles: Doubles::default(),
             speaking: Speaking::default(),
+            lives: Lives::default(),
         };
         spawn("heartbeats", move || {
             if !resource_host::urgent::make_this_thread_urgent() {
@@ -304,6 +306,7 @@ struct Thread {
     others: BTreeMap<IpAddr, Arc<UdpSocket>>,
     doubles: Doubles,
     speaking: Speaking,
+    lives: Lives,
 }
 
 impl Thread {
@@ -417,6 +420,12 @@ impl Thread {
         }
         if let Some(Message::Renewals(renewals)) = &message {
             renewals.iter().for_each(|(node, _)| self.note_contact(*node));
+        }
+        if let Some(Message::Heartbeat(heartbeat)) = &message
+            && self.machine.contacts().contains_key(&from)
+            && self.lives.has_two(from, heartbeat)
+        {
+            self.events.send(Event::SplitBrain(SplitBrain::TwoLives(from)));
         }
         self.speaking.hears(from, way, alone);
         // The log believes no node that may be another one, whatever the functional level.

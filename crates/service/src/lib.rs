@@ -64,6 +64,7 @@ mod run;
 pub mod settings;
 mod setup;
 mod speaking;
+mod split_brain;
 #[cfg(feature = "stand-in")]
 pub mod stand_in;
 mod standing;

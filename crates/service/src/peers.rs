@@ -5,6 +5,7 @@ use crate::event::{Event, Events};
 use crate::event_loop::EventLoop;
 use crate::followed::Followed;
 use crate::heartbeat::Way;
+use crate::split_brain::SplitBrain;
 use api::keys;
 use cluster_state::State;
 use cluster_state::command::LogCommand;
@@ -384,6 +385,9 @@ pub async fn watch_links(mut happenings: mpsc::UnboundedReceiver<LinkEvent>, eve
             LinkEvent::Evicted { by } => events.send(Event::Evicted { by }),
             LinkEvent::Disowned { by } => events.input(Input::Disowned { by }),
             LinkEvent::LeftBehind { by } => events.input(Input::LeftBehind { by }),
+            LinkEvent::OtherCluster { node, forced_from } => {
+                events.send(Event::SplitBrain(SplitBrain::OtherCluster { node, forced_from }));
+            }
             LinkEvent::SnapshotSent { to, delivered } => {
                 events.input(Input::SnapshotSent { to: to.node, arrived: delivered });
             }

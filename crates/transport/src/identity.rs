@@ -56,6 +56,8 @@ const ENCRYPTED: &str = "quorate-encrypted";
 const EVICTED: &str = "quorate-evicted";
 /// Beside the refusal of what is left of a cluster whose quorum was forced.
 const LEFT_BEHIND: &str = "quorate-left-behind";
+/// Beside the refusal of a node of another cluster: the identities that this one had before quorum was forced.
+const FORCED_FROM: &str = "quorate-forced-from-bin";
 
 /// The refusal of a node that was evicted; in words for programs that do not know it.
 pub(crate) fn evicted(by: VoterId) -> Status {
@@ -73,6 +75,19 @@ pub(crate) fn left_behind(by: VoterId) -> Status {
         "quorum was forced, and the cluster goes on without this node, says node {node}; have it take this machine in again"
     );
     marked(message, LEFT_BEHIND)
+}
+
+/// By this, two clusters that were forced out of the same one recognize each other.
+pub(crate) fn with_forced_from(mut refusal: Status, clusters: &[Guid]) -> Status {
+    for cluster in clusters {
+        refusal.metadata_mut().append_bin(FORCED_FROM, MetadataValue::from_bytes(&cluster.0));
+    }
+    refusal
+}
+
+pub(crate) fn forced_from(refusal: &Status) -> Vec<Guid> {
+    let values = refusal.metadata().get_all_bin(FORCED_FROM).into_iter();
+    values.filter_map(|value| value.to_bytes().ok()?.as_ref().try_into().ok().map(Guid)).collect()
 }
 
 /// A refusal that a program understands, too.

@@ -1,6 +1,8 @@
 //! One peer: connect, watch, connect again.
 
-use crate::identity::{Identity, says_another_key, says_evicted, says_left_behind, wants_encryption, with_pass};
+use crate::identity::{
+    Identity, forced_from, says_another_key, says_evicted, says_left_behind, wants_encryption, with_pass,
+};
 use crate::links::LinkEvent;
 use crate::queue::Queue;
 use crate::routes::{Common, Reach};
@@ -194,6 +196,10 @@ impl Link {
                 tell(LinkEvent::Disowned { by: self.node });
             } else if says_left_behind(&status) && matches!(way, Way::Encrypted(Some(_))) {
                 tell(LinkEvent::LeftBehind { by: self.node });
+            }
+            let forced_from = forced_from(&status);
+            if !forced_from.is_empty() {
+                tell(LinkEvent::OtherCluster { node: self.node, forced_from });
             }
             self.has_called.store(true, Ordering::Release);
             // A refusal stays the same until its cause is removed: said once, and not each second.

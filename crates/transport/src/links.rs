@@ -39,7 +39,7 @@ pub struct LinksConfig {
 }
 
 /// What happens to the links.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LinkEvent {
     /// The peer has accepted the connection.
     Up(NodeId),
@@ -51,6 +51,8 @@ pub enum LinkEvent {
     Disowned { by: NodeId },
     /// The peer, which has proved its key, goes on without this node since quorum was forced.
     LeftBehind { by: NodeId },
+    /// The machine at the peer's address is in another cluster, whose quorum was forced out of these.
+    OtherCluster { node: NodeId, forced_from: Vec<Guid> },
     /// A snapshot was taken by the peer as a whole, or not: for `report_snapshot`.
     SnapshotSent { to: VoterId, delivered: bool },
 }

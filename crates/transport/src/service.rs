@@ -1,6 +1,6 @@
 //! The receiving side: takes messages off the links of the peers and hands them on.
 
-use crate::identity::{Identity, distrusted, evicted, left_behind, pass_of};
+use crate::identity::{Identity, distrusted, evicted, left_behind, pass_of, with_forced_from};
 use crate::incoming::incoming_peers;
 use crate::trust::Trust;
 use crate::{CONNECTION_WINDOW_BYTES, FRAME_BYTES, PEER_MESSAGE_BYTES_MAX, STREAM_WINDOW_BYTES, segments, snapshot};
@@ -54,9 +54,9 @@ pub trait PeerHandler: Send + Sync + 'static {
         false
     }
 
-    /// Whether quorum was forced out of the cluster with that identity, which this one was before.
-    fn has_left_behind(&self, _cluster: Guid) -> bool {
-        false
+    /// The identities that this cluster had before quorum was forced.
+    fn forced_from(&self) -> Vec<Guid> {
+        Vec::new()
     }
 
     /// Begins to hand this node's leadership over to the named node.
@@ -131,8 +131,12 @@ impl PeerService {
     /// The caller. Refused unless it belongs to the cluster and has proved it.
     fn caller<T>(&self, request: &Request<T>) -> Result<VoterId, Status> {
         let caller = self.identity.check(request.metadata()).map_err(|status| {
-            let is_left = Identity::cluster(request.metadata()).is_some_and(|it| self.handler.has_left_behind(it));
-            if is_left { left_behind(self.identity.me) } else { status }
+            let forced_from = self.handler.forced_from();
+            match Identity::cluster(request.metadata()) {
+                Some(cluster) if forced_from.contains(&cluster) => left_behind(self.identity.me),
+                Some(cluster) if cluster != self.identity.cluster_instance => with_forced_from(status, &forced_from),
+                _ => status,
+            }
         })?;
         if self.handler.has_evicted(caller) {
             // Only this tells it: it was off when it happened, and no leader sends it the log any more.

@@ -36,9 +36,14 @@ impl State {
         }
     }
 
+    /// The identities that the cluster had before quorum was forced.
+    pub fn forced_from(&self) -> Vec<Guid> {
+        self.left_behind().iter().filter_map(|left| left.parse().ok()).collect()
+    }
+
     /// Quorum was forced out of the cluster with that identity: what is left of it must not run anything any more.
     pub fn has_left_behind(&self, instance: Guid) -> bool {
-        self.left_behind().iter().any(|left| left.parse() == Ok(instance))
+        self.forced_from().contains(&instance)
     }
 }
 

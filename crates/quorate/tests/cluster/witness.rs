@@ -282,7 +282,7 @@ fn quorum_is_forced_when_the_majority_is_gone() {
 
 /// Somebody has forced both sides of a cut: two clusters, which never become one.
 #[test]
-fn two_forced_sides_never_merge() {
+fn two_forced_sides_never_merge_and_say_so() {
     let dir = tempfile::tempdir().unwrap();
     let mut services = found_with_short_lease(dir.path(), 2);
     services.bring_sleeper_online(GROUP);
@@ -303,6 +303,10 @@ fn two_forced_sides_never_merge() {
     for id in [1, 2] {
         wait_until("it hears the other one", DEADLINE, || {
             services.log(id).contains("refused: this node belongs to another cluster").then_some(())
+        });
+        wait_until("status tells of the other one", DEADLINE, || {
+            let status = crate::support::stdout(&services.run(id, &["status"]));
+            status.contains("another cluster runs the same groups").then_some(())
         });
         assert_eq!(services.json(id, &["db", "get", "Side", "Value"])["value"], id.to_string());
         let nodes = services.json(id, &["node", "list"]);
