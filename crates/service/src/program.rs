@@ -1,4 +1,4 @@
-//! A program of this machine that is told something: with little priority, and not for long.
+//! Runs a program of this machine with an input, and keeps the end of its errors.
 
 use rustix::process::{Pid, Signal, kill_process_group};
 use std::process::{ExitStatus, Stdio};
@@ -23,11 +23,14 @@ pub struct Ended {
     pub status: ExitStatus,
     /// The end of its standard error.
     pub errors: String,
+    /// The beginning of `errors` is missing, perhaps in the middle of a word.
+    pub is_cut: bool,
 }
 
 impl Program<'_> {
-    /// Waits for its end. Whatever is not exit status 0 is a reason.
-    pub async fn run(self, limit: Duration) -> Result<(), String> {
+    /// Runs it with little priority, and waits for its end. Whatever is not exit status 0 is a reason.
+    pub async fn run_niced(mut self, limit: Duration) -> Result<(), String> {
+        self.words.splice(..0, ["nice", "-n", "10"]);
         let ended = timeout(limit, self.run_to_end()).await;
         let ended = ended.map_err(|_| format!("it took longer than {} s", limit.as_secs()))??;
         if ended.status.success() { Ok(()) } else { Err(in_words(&ended)) }
@@ -36,8 +39,8 @@ impl Program<'_> {
     /// Dropping the future kills the program, and all that it has started.
     pub async fn run_to_end(self) -> Result<Ended, String> {
         let program = self.words.first().copied().unwrap_or_default();
-        let mut command = Command::new("nice");
-        command.args(["-n", "10"]).args(&self.words).envs(self.variables).current_dir("/").process_group(0);
+        let mut command = Command::new(program);
+        command.args(self.words.iter().skip(1)).envs(self.variables).current_dir("/").process_group(0);
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
         let mut group = Group(command.spawn().map_err(|error| format!("{program} cannot be run: {error}"))?);
         let child = &mut group.0;
@@ -54,7 +57,7 @@ impl Program<'_> {
             status = feed => status,
         };
         let status = status.map_err(|error| format!("what became of it is not known: {error}"))?;
-        Ok(Ended { status, errors: String::from_utf8_lossy(&said).into_owned() })
+        Ok(Ended { status, errors: String::from_utf8_lossy(&said).into_owned(), is_cut: said.len() == BYTES_KEPT })
     }
 }
 
@@ -96,7 +99,7 @@ async fn listen(output: &mut ChildStderr, said: &mut Vec<u8>) {
     }
 }
 
-fn in_words(Ended { status, errors }: &Ended) -> String {
+fn in_words(Ended { status, errors, .. }: &Ended) -> String {
     let last = errors.lines().map(str::trim).rfind(|line| !line.is_empty());
     let said = last.map_or(String::new(), |last| format!(": {}", model::name::cut(last, 200)));
     match status.code() {
@@ -112,7 +115,7 @@ mod tests {
     async fn run(line: &str, limit: Duration) -> Result<(), String> {
         let variables = vec![("QUORATE_EVENT_TEXT", "it's Größe".to_owned())];
         let words = vec!["/bin/sh", "-c", line];
-        Program { words, variables, input: b"{\"a\":1}".to_vec() }.run(limit).await
+        Program { words, variables, input: b"{\"a\":1}".to_vec() }.run_niced(limit).await
     }
 
     const LONG: Duration = Duration::from_secs(30);

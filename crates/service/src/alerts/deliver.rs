@@ -25,7 +25,7 @@ pub async fn deliver(api: &ClientApi, state: &State, way: &Way, message: &Messag
             variables.push(("QUORATE_CLUSTER", api.settings.socket.display().to_string()));
             let program = Program { words: words(line, user), variables, input: message.to_json() };
             // It may be missing on this node alone.
-            program.run(PROGRAM_LIMIT).await.map_err(|why| format!("on {} {why}", message.node))
+            program.run_niced(PROGRAM_LIMIT).await.map_err(|why| format!("on {} {why}", message.node))
         }
         Way::Webhook { url, secret, text_only, .. } => {
             let (url, secret) = (open(api, state, url)?, open(api, state, secret)?);
@@ -35,7 +35,7 @@ pub async fn deliver(api: &ClientApi, state: &State, way: &Way, message: &Messag
             let sendmail =
                 sendmail().ok_or_else(|| format!("{} has no program sendmail, which sends mail", message.node))?;
             let words = [sendmail.as_str(), "-i"].into_iter().chain(to.iter().map(String::as_str)).collect();
-            Program { words, variables: Vec::new(), input: message.to_mail(to) }.run(PROGRAM_LIMIT).await
+            Program { words, variables: Vec::new(), input: message.to_mail(to) }.run_niced(PROGRAM_LIMIT).await
         }
     }
 }

@@ -48,7 +48,9 @@ impl Agent {
         let input = format!("{}\naction={action}\n", self.options).into_bytes();
         let ended = Program { words: vec![&self.program], variables: Vec::new(), input }.run_to_end().await?;
         ended.status.code().filter(|code| expected.contains(code)).ok_or_else(|| {
-            let reason = reason(&ended.errors, &self.options);
+            // A line that was cut may begin with the rest of a secret, which would not be recognized.
+            let whole = ended.errors.split_once('\n').map_or("", |(_, whole)| whole);
+            let reason = reason(if ended.is_cut { whole } else { &ended.errors }, &self.options);
             format!("{} {action} failed ({}): {reason}", self.program, ended.status)
         })
     }

@@ -7,14 +7,15 @@ mod silence;
 use crate::api::{ClientApi, node_name};
 use crate::clock::boot_time;
 use crate::peers::fresh_request_id;
-use crate::validate::{fault, finding};
+use crate::validate::finding;
 use agent::{Agent, Power};
 use cluster_state::State;
 use cluster_state::command::{ClusterCommand, Command, MemberCommand};
+use model::health::HealthFault;
 use model::{BootTime, Incarnation, NodeId, Version};
 use node::Input;
 use proto::client::{Finding, Severity};
-use silence::{Listener, SILENCE_MS};
+use silence::{SILENCE_MS, SilenceTimer};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::task::{JoinHandle, JoinSet};
@@ -33,19 +34,19 @@ const NEXT: &str = "quorate node power-agent --help";
 pub async fn watch(api: ClientApi) {
     let mut ticks = interval(LOOK_AGAIN);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let mut listener = Listener::new(boot_time());
+    let mut timer = SilenceTimer::new(boot_time());
     let mut attempts: BTreeMap<NodeId, (BootTime, JoinHandle<()>)> = BTreeMap::new();
     loop {
         ticks.tick().await;
         let (published, now) = (api.router.latest.get(), boot_time());
         let state = &published.state;
-        listener.observe(now, api.contacts.quorum_confirmed(), state.members().delay_ms);
-        if state.version() < Version::SECOND || !api.leads_for_certain(&published) || !listener.is_awake() {
+        timer.observe(now, api.contacts.quorum_confirmed(), state.members().delay_ms);
+        if state.version() < Version::SECOND || !api.leads_for_certain(&published) || !timer.is_awake() {
             continue;
         }
         attempts.retain(|_, (begun, task)| !task.is_finished() || now < begun.plus_ms(TRY_AGAIN_MS));
         for node in state.config().nodes.keys().copied().filter(|node| *node != api.me()) {
-            if attempts.contains_key(&node) || !is_awaited(&api, state, node, &listener) {
+            if attempts.contains_key(&node) || !is_awaited(&api, state, node, &timer) {
                 continue;
             }
             let Some(agent) = Agent::of(&api.vault, state, node) else { continue };
@@ -56,11 +57,11 @@ pub async fn watch(api: ClientApi) {
 }
 
 /// Whether a group waits for the end of what the node ran, and for long.
-fn is_awaited(api: &ClientApi, state: &State, node: NodeId, listener: &Listener) -> bool {
+fn is_awaited(api: &ClientApi, state: &State, node: NodeId, timer: &SilenceTimer) -> bool {
     if state.active_incarnation(node).is_none() {
         return state.waits_for_remains_on(node, SILENCE_MS);
     }
-    let is_silent = api.contacts.last_heard(node).is_some_and(|heard| listener.is_silent_since(heard));
+    let is_silent = api.contacts.last_heard(node).is_some_and(|heard| timer.is_silent_since(heard));
     // A node that hands over says nothing meanwhile.
     is_silent && !state.members().own_leases.iter().any(|(of, ..)| *of == node)
 }
@@ -69,24 +70,33 @@ async fn switch_off(api: ClientApi, node: NodeId, life: Option<Incarnation>, age
     tracing::warn!(%node, "node {node} is silent: its power agent switches its machine off");
     let timed_out = |_| Err(format!("the agent took longer than {} s", AGENT_TIMEOUT.as_secs()));
     let result = timeout(AGENT_TIMEOUT, switch_off_and_confirm(&api, node, agent)).await.unwrap_or_else(timed_out);
-    let text = match &result {
+    match &result {
         Ok(()) => {
             tracing::info!(%node, "the machine of node {node} is off");
             api.router.events.input(Input::Proposal(MemberCommand::SwitchedOff { node, incarnation: life }.into()));
-            String::new()
         }
-        Err(why) => {
-            tracing::error!(%node, "the machine of node {node} was not switched off: {why}");
-            format!("the machine was not switched off: {why}")
-        }
-    };
+        Err(why) => tracing::error!(%node, "the machine of node {node} was not switched off: {why}"),
+    }
+    report(&api, node, result).await;
+}
+
+/// A failure stays a health fault until `off` has worked, or an administrator removes it: a good `status` says nothing about `off`.
+async fn report(api: &ClientApi, node: NodeId, result: Result<(), String>) {
     let published = api.router.latest.get();
-    // The hourly validation removes the fault too, once the agent works.
-    let fault = fault(&finding(Severity::Error, &node_name(&published.state, node), CHECK, text, NEXT));
-    let is_reported = published.state.health_faults().iter().any(|known| known.id == fault.id);
+    let name = node_name(&published.state, node);
+    let id = format!("power off of {name}");
+    let is_reported = published.state.health_faults().iter().any(|known| known.id == id);
     let command = match (result, is_reported) {
-        (Err(_), false) => ClusterCommand::AddHealthFault(fault),
-        (Ok(()), true) => ClusterCommand::RemoveHealthFault { id: fault.id },
+        (Err(why), false) => {
+            let description = format!("The machine of {name} was not switched off: {why}");
+            ClusterCommand::AddHealthFault(HealthFault {
+                id,
+                description,
+                provider: CHECK.into(),
+                ..HealthFault::default()
+            })
+        }
+        (Ok(()), true) => ClusterCommand::RemoveHealthFault { id },
         _ => return,
     };
     // The next attempt reports what is not recorded now.

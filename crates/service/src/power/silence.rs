@@ -8,15 +8,15 @@ pub(super) const SILENCE_MS: u64 = 3_000;
 /// A longer time between two observations is a pause of this process.
 const PAUSE_MS: u64 = 1_500;
 
-pub(super) struct Listener {
+pub(super) struct SilenceTimer {
     now: BootTime,
     awake_since: BootTime,
     connected_since: BootTime,
 }
 
-impl Listener {
-    pub(super) fn new(now: BootTime) -> Listener {
-        Listener { now, awake_since: now, connected_since: now }
+impl SilenceTimer {
+    pub(super) fn new(now: BootTime) -> SilenceTimer {
+        SilenceTimer { now, awake_since: now, connected_since: now }
     }
 
     /// To be called at least once a second. `confirmed`: when the last round began that a majority answered; there is one every `delay_ms`.
@@ -50,10 +50,10 @@ mod tests {
 
     /// When a node that was last heard at 10 s counts as silent. The leader pauses, or lacks a majority, in the given times.
     fn silent_at(paused: std::ops::Range<u64>, alone: std::ops::Range<u64>) -> Option<u64> {
-        let mut listener = Listener::new(at(0));
+        let mut timer = SilenceTimer::new(at(0));
         (0..30_000).step_by(500).filter(|ms| !paused.contains(ms)).find(|ms| {
-            listener.observe(at(*ms), at(if alone.contains(ms) { alone.start } else { *ms }), 250);
-            listener.is_silent_since(at(10_000))
+            timer.observe(at(*ms), at(if alone.contains(ms) { alone.start } else { *ms }), 250);
+            timer.is_silent_since(at(10_000))
         })
     }
 

@@ -37,7 +37,7 @@ fn changes(found: &[Finding], known: &[HealthFault]) -> Vec<ClusterCommand> {
     gone.chain(new.cloned().map(ClusterCommand::AddHealthFault)).collect()
 }
 
-pub fn fault(finding: &Finding) -> HealthFault {
+fn fault(finding: &Finding) -> HealthFault {
     let of = if finding.node.is_empty() { String::new() } else { format!(" of {}", finding.node) };
     HealthFault {
         id: format!("{}{of}", finding.check),

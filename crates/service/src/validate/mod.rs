@@ -9,7 +9,7 @@ mod leftovers;
 mod machine;
 mod watchdog;
 
-pub use hourly::{fault, watch};
+pub use hourly::watch;
 pub use machine::Machine;
 
 use crate::api::ClientApi;
