@@ -8,7 +8,9 @@ use bytes::Bytes;
 use model::{
     Attempt, ClusterTime, Epoch, GroupId, GroupState, Guid, Incarnation, NodeId, ResourceId, ResourceState, Value, fold,
 };
-use resource_types::{NODE_IS_SILENT, PHYSICAL_DISK, Start};
+use resource_types::{
+    DISK_ID, DRBD, DRBD_RESOURCE, GROUP_DISKS, NODE_IS_SILENT, PHYSICAL_DISK, Start, VIRTUAL_MACHINE,
+};
 use std::collections::BTreeSet;
 
 /// What the membership of the cluster is built from.
@@ -190,6 +192,7 @@ impl State {
         }
         self.add_address_providers(resource, &mut properties);
         self.complete_disk(type_name, &mut properties);
+        self.complete_machine(resource, &mut properties);
         self.complete_file_share(resource, &mut properties);
         self.complete_shared_volume(resource, &mut properties);
         self.complete_witness_disk(resource, &mut properties);
@@ -203,11 +206,31 @@ impl State {
 
     /// What a disk has to know to be given up safely. Users cannot set that.
     fn complete_disk(&self, type_name: &str, properties: &mut Vec<(String, Value)>) {
-        if fold::equals(type_name, PHYSICAL_DISK) {
+        if fold::equals(type_name, PHYSICAL_DISK) || fold::equals(type_name, VIRTUAL_MACHINE) {
             properties.retain(|(name, _)| !fold::equals(name, NODE_IS_SILENT));
             if self.misses_a_node() {
                 properties.push((NODE_IS_SILENT.to_owned(), Value::Dword(1)));
             }
+        }
+    }
+
+    /// A virtual machine must not take the reservation of a disk from a resource of its own group. Users cannot set that.
+    fn complete_machine(&self, resource: ResourceId, properties: &mut Vec<(String, Value)>) {
+        let config = self.config.resource(resource);
+        if !fold::equals(&config.type_name, VIRTUAL_MACHINE) {
+            return;
+        }
+        let disk_id = |id: &ResourceId| match &self.config.resource(*id).type_name {
+            name if fold::equals(name, PHYSICAL_DISK) => self.private_sz(*id, DISK_ID).map(|id| id.trim().to_owned()),
+            name if fold::equals(name, DRBD) => {
+                self.private_sz(*id, DRBD_RESOURCE).map(|name| format!("drbd.{}", name.trim()))
+            }
+            _ => None,
+        };
+        let disks: Vec<String> = self.resources_of(config.group).iter().filter_map(disk_id).collect();
+        properties.retain(|(name, _)| !fold::equals(name, GROUP_DISKS));
+        if !disks.is_empty() {
+            properties.push((GROUP_DISKS.to_owned(), Value::MultiSz(disks)));
         }
     }
 

@@ -184,6 +184,15 @@ impl HostDisks {
 }
 
 impl Disks for HostDisks {
+    fn id_of(&self, device: &str) -> Option<String> {
+        let id = self.machine.disks().into_iter().find(|disk| disk.name == device && !disk.id.is_empty())?.id;
+        (self.machine.paths_to(&id).first()?.name == device).then_some(id)
+    }
+
+    fn has_device(&self, id: &str, device: &str) -> bool {
+        self.machine.paths_to(id).iter().any(|disk| disk.devices().any(|own| own == device))
+    }
+
     fn hold<'a>(&'a self, context: &'a Context, order: &'a DiskOrder) -> Call<'a, Result<String, Failure>> {
         Box::pin(self.hold(context, order))
     }

@@ -13,7 +13,10 @@ pub const VOLUME_MEMBERS: &str = "VolumeMembers";
 /// What a Physical Disk is told when it is there for the witness of the cluster: 1.
 pub const WITNESS_DISK: &str = "WitnessDisk";
 
-/// What a Physical Disk is told when a node was silent at its start: 1. That node may have had the disk, and may still write to it.
+/// What a Virtual Machine is told: the ids of the disks that are resources of its group, and protect themselves.
+pub const GROUP_DISKS: &str = "GroupDisks";
+
+/// What a Physical Disk or a Virtual Machine is told when a node was silent at its start: 1. That node may have had the disk, and may still write to it.
 pub const NODE_IS_SILENT: &str = "NodeIsSilent";
 
 /// Asks the disk now whether it does what it should; one that does not has failed. Of the codes that WSFC leaves to programs.
@@ -76,6 +79,12 @@ pub enum FileSystemCheck {
 
 /// The disks of a node, for one attempt at a time.
 pub trait Disks {
+    /// The id of the disk whose device this is (`sdb`), if that is the path by which [`Disks::hold`] would take it.
+    fn id_of(&self, device: &str) -> Option<String>;
+
+    /// Whether the device is the disk with this id, or a partition of it.
+    fn has_device(&self, id: &str, device: &str) -> bool;
+
     /// Ends when this node alone can write to the disk and everything is mounted. Answers where, for people.
     fn hold<'a>(&'a self, context: &'a Context, order: &'a DiskOrder) -> Call<'a, Result<String, Failure>>;
 

@@ -121,6 +121,8 @@ mod tests {
         check("Physical Disk", &[], [Fenced; 2]);
         check("Physical Disk", &[("UseReservations", "0")], [Exclusive; 2]);
         check("DRBD", &[], [Exclusive; 2]);
+        check("Virtual Machine", &[("Image", "/dev/vg/mail")], [Nothing; 2]);
+        check("Virtual Machine", &[("Image", "/dev/vg/mail"), ("UseReservations", "0")], [Nothing, Exclusive]);
         check("Fax", &[], [Nothing; 2]);
     }
 

@@ -22,6 +22,7 @@ mod last_words;
 mod leftover;
 mod load_balancer;
 pub mod machine_image;
+mod machine_storage;
 pub mod names;
 mod network_names;
 mod nfs;
@@ -47,7 +48,8 @@ pub use command_line::{CommandLineError, split_command_line};
 pub use context::{Context, Means, NodeIdentity, Reporter, resource_directory};
 pub use description::Description;
 pub use disk::{
-    CHECK_DISK, NODE_IS_SILENT, SHARED_VOLUME, VOLUME_MEMBERS, WITNESS_DISK, member_name, volume_place, volume_places,
+    CHECK_DISK, GROUP_DISKS, NODE_IS_SILENT, SHARED_VOLUME, VOLUME_MEMBERS, WITNESS_DISK, member_name, volume_place,
+    volume_places,
 };
 pub use disk::{DiskOrder, Disks, FileSystemCheck, MountOrder, Reservation};
 pub use leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
@@ -66,7 +68,7 @@ pub use types::{
 };
 pub use types::{DISK_ID, DRBD, DRBD_RESOURCE, DrbdCopies, MOUNT_POINTS, PHYSICAL_DISK};
 pub use types::{FILE_SHARE, FILE_SHARE_ADDRESSES, FILE_SHARE_PROTOCOL, FILE_SHARE_SERVER};
-pub use types::{MACHINE_MEMORY, MACHINE_MIGRATION};
+pub use types::{MACHINE_MEMORY, MACHINE_MIGRATION, VIRTUAL_MACHINE};
 
 use model::{Value, Win32Code};
 use std::pin::Pin;

@@ -32,7 +32,7 @@ pub use ip_address::{ADDRESS_TYPES, RENEW_LEASE};
 pub use network_name::{DNS_RECORDS, NETWORK_NAME, REGISTER_DNS_RECORDS};
 pub use physical_disk::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK, USE_RESERVATIONS};
 pub use power_agent::{POWER_AGENT, check_power_agent};
-pub use virtual_machine::{MEMORY as MACHINE_MEMORY, MIGRATION as MACHINE_MIGRATION};
+pub use virtual_machine::{MEMORY as MACHINE_MEMORY, MIGRATION as MACHINE_MIGRATION, VIRTUAL_MACHINE};
 
 /// In the order of their names.
 pub const BUILT_IN_TYPES: &[BuiltInType] = &[

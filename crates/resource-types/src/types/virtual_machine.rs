@@ -4,19 +4,22 @@
 //! When its group moves, it goes along while it runs: the services of both nodes have its memory copied by way of [`MIGRATION`] and [`MEMORY`]
 //! (docs/decisions/0027-live-migration.md). Here the source only sees that it was, and the target goes on with it.
 
+use super::USE_RESERVATIONS;
 use crate::built_in::BuiltInType;
 use crate::command_line::split_command_line;
+use crate::disk::DiskOrder;
 use crate::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
 use crate::installed::find_program;
 use crate::last_words::LastWords;
-use crate::leftover::{Leftover, LeftoverRule};
+use crate::leftover::LeftoverRule;
 use crate::machine_image::format_of;
-use crate::process::{Exit, Identity, LineReceiver, Process, ProcessCommand};
+use crate::machine_storage::{IMAGE, TAKE_FROM_OTHERS, cache_mode, disk_to_reserve, leftover};
+use crate::process::{Exit, Identity, LineReceiver, Process, ProcessCommand, Stream};
 use crate::start::Start;
 use crate::{Call, Context, Failure, ResourceType, short_command};
 use model::Win32Code;
 use model::property::Range::{Any, Within};
-use model::property::row::{dword, text};
+use model::property::row::{SWITCH, dword, text};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::Duration;
@@ -29,7 +32,7 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
         ),
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
-        text("Image", "its disk: a file or a device, by the same path on every node").required(),
+        text(IMAGE, "its disk: a file or a device, by the same path on every node").required(),
         dword("Memory", 1024, Within(16, 16 * 1024 * 1024), "its memory").unit("MB"),
         text("Options", "further options of QEMU: -cdrom /srv/debian.iso -vnc :1"),
         dword("Processors", 1, Within(1, 1024), "how many it has"),
@@ -42,13 +45,26 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
         )
         .unit("ms"),
     ],
+    optional: &[
+        dword(TAKE_FROM_OTHERS, 0, SWITCH, "also take its device from a cluster or program that has reserved it")
+            .since(3),
+        dword(
+            USE_RESERVATIONS,
+            1,
+            SWITCH,
+            "reserve an Image that is a device. With 0 its group waits until a silent node is back, or known to be off",
+        )
+        .since(3),
+    ],
     level: 2,
     migrates: true,
-    ..BuiltInType::new("Virtual Machine", "virtual-machine", LeftoverRule::Always(Leftover::Nothing), || {
+    ..BuiltInType::new(VIRTUAL_MACHINE, "virtual-machine", LeftoverRule::Depends(leftover), || {
         Box::<VirtualMachine>::default()
     })
 };
 
+/// The name of the type.
+pub const VIRTUAL_MACHINE: &str = "Virtual Machine";
 const TERMINATE_DELAY: &str = "TerminateDelay";
 /// As a health check: the agent in the guest is asked.
 const GUEST_AGENT: &str = "guest-agent";
@@ -80,6 +96,8 @@ struct VirtualMachine {
     arguments: Vec<String>,
     directory: PathBuf,
     health: Health,
+    /// Its image, if that is a device that it reserves.
+    disk: Option<DiskOrder>,
     process: Option<Box<dyn Process>>,
     last_words: LastWords,
 }
@@ -90,8 +108,9 @@ impl VirtualMachine {
         let red_hat = || Some(PathBuf::from(RED_HAT_PROGRAM)).filter(|program| program.is_file());
         self.program = find_program(&name).or_else(red_hat).ok_or_else(|| format!("this node has no {name}"))?;
         self.directory = context.make_resource_directory()?;
-        let format = format_of(context, context.start.text("Image").trim()).await?;
-        self.arguments = arguments(&context.start, &self.directory, format)?;
+        let format = format_of(context, context.start.text(IMAGE).trim()).await?;
+        self.disk = disk_to_reserve(context).await?;
+        self.arguments = arguments(&context.start, &self.directory, format, cache_mode(context).await?)?;
         self.health = Health::read(&context.start)?;
         Ok(())
     }
@@ -220,7 +239,7 @@ async fn ended(process: &mut dyn Process, exit: Exit, last_words: &LastWords) ->
     Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
 }
 
-fn arguments(start: &Start, directory: &Path, format: &str) -> Result<Vec<String>, String> {
+fn arguments(start: &Start, directory: &Path, format: &str, cache: &str) -> Result<Vec<String>, String> {
     // A comma begins the next setting.
     let quoted = |path: &Path| path.display().to_string().replace(',', ",,");
     let machine = if std::env::consts::ARCH == "x86_64" { "q35" } else { "virt" };
@@ -238,7 +257,10 @@ fn arguments(start: &Start, directory: &Path, format: &str) -> Result<Vec<String
         ("-cpu", "max".into()),
         ("-m", format!("{}M", start.dword("Memory", 1024))),
         ("-smp", start.dword("Processors", 1).to_string()),
-        ("-drive", format!("file={},format={format},if=virtio", quoted(Path::new(start.text("Image").trim())))),
+        (
+            "-drive",
+            format!("file={},format={format},if=virtio,cache={cache}", quoted(Path::new(start.text(IMAGE).trim()))),
+        ),
         ("-nic", network),
         ("-display", "none".into()),
         ("-qmp", format!("unix:{}", socket(MONITOR))),
@@ -269,10 +291,15 @@ impl ResourceType for VirtualMachine {
     }
 
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        match self.process {
-            Some(_) => Box::pin(self.go_on(context)),
-            None => Box::pin(self.run(context)),
-        }
+        Box::pin(async {
+            if let Some(disk) = &self.disk {
+                context.disks().hold(context, disk).await?;
+            }
+            match self.process {
+                Some(_) => self.go_on(context).await,
+                None => self.run(context).await,
+            }
+        })
     }
 
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
@@ -280,6 +307,12 @@ impl ResourceType for VirtualMachine {
             match self.is_handed_over(context).await {
                 true => context.handed_over(),
                 false => self.stop(context).await,
+            }
+            // A reservation that stays is taken over by the next owner.
+            if let Some(disk) = &self.disk
+                && let Err(failure) = context.disks().let_go(context, disk).await
+            {
+                context.log(Stream::Host, &format!("its disk stays reserved: {}", failure.message));
             }
             Ok(())
         })
@@ -298,7 +331,12 @@ impl ResourceType for VirtualMachine {
     }
 
     fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.check(context))
+        Box::pin(async {
+            if let Some(disk) = &self.disk {
+                context.disks().check(context, disk).await?;
+            }
+            self.check(context).await
+        })
     }
 
     fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()> {
@@ -334,7 +372,7 @@ mod tests {
     fn machine(properties: &[(&str, &str)]) -> String {
         let properties: Vec<_> = properties.iter().map(|(name, text)| (*name, Value::Sz((*text).into()))).collect();
         let start = Start::of_test("Virtual Machine", &properties);
-        arguments(&start, Path::new("/run/vm"), "qcow2").unwrap().join(" ")
+        arguments(&start, Path::new("/run/vm"), "qcow2", "none").unwrap().join(" ")
     }
 
     #[test]
@@ -342,7 +380,7 @@ mod tests {
         let line = machine(&[("Image", "/srv/a,b.qcow2")]);
         for part in [
             "-uuid 01010101-0101-0101-0101-010101010101 ",
-            "-m 1024M -smp 1 -drive file=/srv/a,,b.qcow2,format=qcow2,if=virtio",
+            "-m 1024M -smp 1 -drive file=/srv/a,,b.qcow2,format=qcow2,if=virtio,cache=none",
             "-nic user,model=virtio-net-pci,mac=52:54:00:01:01:01",
             "-qmp unix:/run/vm/monitor,server=on,wait=off",
         ] {
