@@ -51,6 +51,12 @@ pub enum Canary {
     AnyLeaderGetsTheWitness,
     AnybodyHasSecondVotes,
     CreateTheWitnessAgain,
+    TrustOwnMountPoint,
+    CountStalledVoters,
+    CountUnresponsiveVoters,
+    CampaignDuringACall,
+    IgnoreWitnessLatency,
+    NeverAdvanceTheWitness,
 }
 
 /// Every canary, with the rule that it breaks. `tests/simulation/rules.rs` has what breaks the others.
@@ -95,6 +101,15 @@ pub const CANARIES: &[(Canary, &str)] = &[
     (Canary::AnyLeaderGetsTheWitness, "a leader takes the witness's vote from a later one (witness 3)"),
     (Canary::AnybodyHasSecondVotes, "a node speaks for the second vote of another one (witness 6)"),
     (Canary::CreateTheWitnessAgain, "a leader creates the missing record of a witness a second time (witness 10)"),
+    (Canary::TrustOwnMountPoint, "a record that only one node finds gets a vote (witness 10)"),
+    (Canary::CountStalledVoters, "a follower whose disk hangs keeps the leader from the witness (witness 1)"),
+    (
+        Canary::CountUnresponsiveVoters,
+        "a follower that gets no datagrams keeps the leader from the witness (witness 1)",
+    ),
+    (Canary::CampaignDuringACall, "a candidate does not wait for a slow witness (witness 12)"),
+    (Canary::IgnoreWitnessLatency, "leases are too short for an election with a slow witness (witness 12)"),
+    (Canary::NeverAdvanceTheWitness, "the witness's record stays behind the log (witness 8)"),
     (Canary::EndAnyLife, "a machine that was off and is on again counts as off (leases 23)"),
     (Canary::OneDecidesOtherwise, "one node decides otherwise than the others, and the cluster notices (policies 23)"),
 ];
@@ -133,6 +148,12 @@ impl Canary {
             Canary::SecondProcess | Canary::StartFromLostDisk => "starts_from_its_disk",
             Canary::AlwaysTakeTheWitness => "witness_rests",
             Canary::CreateTheWitnessAgain => "one_witness_record",
+            Canary::TrustOwnMountPoint
+            | Canary::CountStalledVoters
+            | Canary::CountUnresponsiveVoters
+            | Canary::CampaignDuringACall
+            | Canary::IgnoreWitnessLatency => "witness_failover",
+            Canary::NeverAdvanceTheWitness => "witness_advances",
             Canary::IgnoreDependencies => "dependents",
             Canary::IgnoreAntiAffinity => "anti_affinity",
             Canary::ForgetOffline => "persistent_state",
@@ -184,7 +205,23 @@ impl Canary {
 
     fn fit_witness(self, profile: &mut Profile) {
         match self.witness_rules() {
+            BrokenWitness::None if self == Canary::TrustOwnMountPoint => {
+                profile.add(Rare::WitnessFailover);
+                profile.unmounted_share = true;
+            }
             BrokenWitness::None => {}
+            BrokenWitness::StalledVotersCount | BrokenWitness::UnresponsiveVotersCount => {
+                profile.add(Rare::WitnessFailover);
+            }
+            BrokenWitness::CandidatesDoNotWait | BrokenWitness::LatencyIgnored => {
+                profile.add(Rare::WitnessFailover);
+                profile.add(Rare::SlowWitness);
+            }
+            BrokenWitness::NeverAdvanced => {
+                profile.add(Rare::Witness);
+                profile.add(Rare::Quiet);
+                profile.steady_witness = true;
+            }
             BrokenWitness::AnybodyHasSecondVotes => {
                 (profile.nodes, profile.faults, profile.witness) = (2, true, false);
             }
@@ -253,6 +290,11 @@ impl Canary {
             Canary::AnyLeaderGetsTheWitness => BrokenWitness::AnyLeaderGetsIt,
             Canary::AnybodyHasSecondVotes => BrokenWitness::AnybodyHasSecondVotes,
             Canary::CreateTheWitnessAgain => BrokenWitness::CreatedAgain,
+            Canary::CountStalledVoters => BrokenWitness::StalledVotersCount,
+            Canary::CountUnresponsiveVoters => BrokenWitness::UnresponsiveVotersCount,
+            Canary::CampaignDuringACall => BrokenWitness::CandidatesDoNotWait,
+            Canary::IgnoreWitnessLatency => BrokenWitness::LatencyIgnored,
+            Canary::NeverAdvanceTheWitness => BrokenWitness::NeverAdvanced,
             _ => BrokenWitness::None,
         }
     }

@@ -1,6 +1,7 @@
 //! What the invariants are told. Facts are the ground truth of the simulated world, not what any node believes.
 
 use crate::computer::Computer;
+use crate::lasting::Lasting;
 use crate::network::Network;
 use crate::quorum_witness::QuorumWitness;
 use cluster_state::State;
@@ -102,6 +103,12 @@ pub(crate) enum Fact<'a> {
         witness: model::VoterId,
         record: consensus::io::Record,
         applied: u64,
+    },
+    /// One of two nodes is about to fail until then, and nothing else will go wrong.
+    LoneFault {
+        node: NodeId,
+        kind: Lasting,
+        until: u64,
     },
     /// Everything has come to rest after the chaos.
     AtRest {

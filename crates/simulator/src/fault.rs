@@ -111,9 +111,7 @@ impl World {
             }
             Fault::StallComputer => {
                 let until = self.now + self.stall_time();
-                let computer = self.computer(node);
-                computer.frozen_until = computer.frozen_until.max(until);
-                self.push(until, Event::Thaw { node });
+                self.freeze(node, until);
             }
             Fault::CutOff => self.cut_sides(&[node]),
             Fault::Split => self.split(),
@@ -135,6 +133,12 @@ impl World {
                 self.feed(node, Input::TransferLeadership { to });
             }
         }
+    }
+
+    pub(crate) fn freeze(&mut self, node: NodeId, until: u64) {
+        let computer = self.computer(node);
+        computer.frozen_until = computer.frozen_until.max(until);
+        self.push(until, Event::Thaw { node });
     }
 
     /// Shorter than a lease, about as long, or much longer.
@@ -176,6 +180,10 @@ impl World {
     /// Everything on the machine is gone at once, and nobody hears of it.
     pub(crate) fn lose_power(&mut self, node: NodeId) {
         let delay = self.restart_time().max(50 * MS);
+        self.lose_power_for(node, delay);
+    }
+
+    pub(crate) fn lose_power_for(&mut self, node: NodeId, delay: u64) {
         let World { computers, random, network, .. } = self;
         let Some(computer) = computers.get_mut(&node) else { return };
         let ran = computer.service.take().is_some();
@@ -250,7 +258,7 @@ impl World {
     /// A member that was granted nothing yet is not heard until about the moment at which it is removed for that, while the
     /// disks take long to commit the removal: when it is heard again, it must not be granted anything (leases 3, 6).
     pub(crate) fn trouble_newcomer(&mut self, node: NodeId, longest_lease_ms: u64) {
-        if !self.chaos || !self.profile.faults || !self.random.chance(NEWCOMER_PERCENT) {
+        if !self.chaos || !self.profile.has_random_faults() || !self.random.chance(NEWCOMER_PERCENT) {
             return;
         }
         let silence_ms = longest_lease_ms * 5 / 4 + 200;

@@ -1,5 +1,6 @@
 //! What a seed's world is like. Every seed draws its own, so that a thousand seeds are a thousand kinds of trouble.
 
+use crate::canary::Canary;
 use crate::random::Random;
 use crate::run::Conditions;
 use clap::ValueEnum;
@@ -48,6 +49,14 @@ pub(crate) struct Profile {
     pub children: bool,
     /// The cluster has a witness.
     pub witness: bool,
+    /// How long a call to the witness takes at most, where it is far away.
+    pub witness_latency_ms: u64,
+    /// The witness has no trouble of its own, and the administrator keeps it.
+    pub steady_witness: bool,
+    /// One node has a bare mount point instead of the witness's share, all the time.
+    pub unmounted_share: bool,
+    /// One of two nodes fails in a lasting way, and nothing else goes wrong: the other one and the witness have to go on.
+    pub witness_failover: bool,
     /// Quorum is forced on one node, once.
     pub forced_quorum: bool,
     /// The nodes share two networks, and one of them is lost now and then.
@@ -79,6 +88,10 @@ pub enum Rare {
     Children,
     /// The cluster has a witness, and an even number of nodes.
     Witness,
+    /// A call to the witness takes up to a second.
+    SlowWitness,
+    /// One of two nodes with a witness is off, frozen or half broken, and nothing else goes wrong.
+    WitnessFailover,
     /// The nodes share two networks, and one of them is lost now and then.
     TwoNetworks,
     /// One node is left, and quorum is forced there; then the others are switched on again.
@@ -95,6 +108,8 @@ pub enum Rare {
     Quiet,
 }
 
+const SLOWEST_WITNESS_MS: u64 = 1_000;
+
 /// In how many of a hundred runs.
 const RARE: &[(Rare, u64)] = &[
     (Rare::Growth, 30),
@@ -110,7 +125,9 @@ const RARE: &[(Rare, u64)] = &[
     (Rare::StalledLoops, 8),
     (Rare::FalseWords, 15),
     (Rare::Sites, 15),
-    // Last: it takes back what the others have added.
+    (Rare::SlowWitness, 40),
+    // Last: they take back what the others have added.
+    (Rare::WitnessFailover, 10),
     (Rare::Quiet, 0),
 ];
 
@@ -122,10 +139,16 @@ impl Profile {
         let mut apart = Random::new(!seed);
         for (rare, percent) in RARE {
             let is_harmless = matches!(rare, Rare::TwoNetworks | Rare::Witness);
-            if apart.chance(*percent) && (profile.faults || is_harmless) || conditions.always.contains(rare) {
+            // Canaries choose their own nodes and faults.
+            let fits = *rare != Rare::WitnessFailover || conditions.canary == Canary::None;
+            if apart.chance(*percent) && fits && (profile.faults || is_harmless) || conditions.always.contains(rare) {
                 profile.add(*rare);
             }
         }
+        if profile.witness_latency_ms > 0 {
+            profile.witness_latency_ms = apart.pick(&[170, 300, 600, SLOWEST_WITNESS_MS]);
+        }
+        profile.unmounted_share = profile.witness_failover && apart.chance(10);
         conditions.canary.fit_profile(&mut profile);
         profile
     }
@@ -146,7 +169,14 @@ impl Profile {
             Rare::Quiet => {
                 (self.faults, self.loss_percent, self.late_percent) = (false, 0, 0);
                 (self.hung_disks, self.cut_links, self.stalled_loops) = (false, false, false);
-                (self.lost_disks, self.forced_quorum) = (false, false);
+                (self.lost_disks, self.forced_quorum, self.witness_failover) = (false, false, false);
+            }
+            Rare::SlowWitness => self.witness_latency_ms = SLOWEST_WITNESS_MS,
+            Rare::WitnessFailover => {
+                self.add(Rare::Quiet);
+                (self.nodes, self.witness, self.steady_witness) = (2, true, true);
+                (self.faults, self.witness_failover) = (true, true);
+                (self.evictions, self.hand_overs, self.two_networks) = (false, false, false);
             }
             Rare::ForcedQuorum => {
                 (self.faults, self.forced_quorum) = (true, true);
@@ -157,6 +187,11 @@ impl Profile {
                 self.nodes = if self.nodes > 3 { 4 } else { 2 };
             }
         }
+    }
+
+    /// Short faults of all kinds, which overlap.
+    pub(crate) fn has_random_faults(&self) -> bool {
+        self.faults && !self.witness_failover
     }
 
     /// For about a second with few of them: no datagram or message is so late, only who asks again.
@@ -193,6 +228,10 @@ impl Profile {
             late_retries: false,
             children: false,
             witness: false,
+            witness_latency_ms: 0,
+            steady_witness: false,
+            unmounted_share: false,
+            witness_failover: false,
             forced_quorum: false,
             two_networks: false,
             beats: false,

@@ -1,9 +1,11 @@
 //! The place of the cluster's witness: one record that every node can reach, unless the way there is broken. It gets lost, slow, out of
-//! reach, emptied and put back to an older copy, and a write that nobody heard of may have been done all the same.
+//! reach, unmounted on one node, emptied and put back to an older copy, and a write that nobody heard of may have been done all the same.
 
+use crate::canary::Canary;
 use crate::clock::{MS, US};
 use crate::event::{Event, ServiceEvent, WitnessEvent};
 use crate::fact::Fact;
+use crate::profile::Profile;
 use crate::world::World;
 use cluster_state::command::{ClusterCommand, Command, PropertyChange, PropertyScope, ResourceCommand};
 use consensus::io::{Record, WitnessAnswer, WitnessCall, WitnessStep, WitnessVote};
@@ -11,43 +13,76 @@ use model::{NodeId, ResourceId, Value, VoterId};
 use node::Input;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A shell does not wait longer for the place.
-const PATIENCE: u64 = 700 * MS;
+/// A call fails when it takes this much longer than usual.
+const TIMEOUT: u64 = 700 * MS;
 const NAME: &str = "Witness";
+
+/// What a directory holds: the latest version of each record.
+type Records = BTreeMap<VoterId, (u64, Record)>;
 
 #[derive(Default)]
 pub(crate) struct QuorumWitness {
-    records: BTreeMap<VoterId, (u64, Record)>,
+    records: Records,
+    pub latency_ms: u64,
+    /// It has no trouble of its own.
+    pub is_steady: bool,
+    /// This node sees its own bare mount point instead.
+    unmounted: Option<NodeId>,
+    mount_points: BTreeMap<NodeId, Records>,
     /// Until then nobody reaches it, or only these do not.
     lost_until: u64,
     cut_off: BTreeSet<NodeId>,
     slow_until: u64,
     /// A copy, as a backup has it.
-    copy: BTreeMap<VoterId, (u64, Record)>,
+    copy: Records,
 }
 
 impl QuorumWitness {
+    pub(crate) fn new(profile: &Profile) -> QuorumWitness {
+        QuorumWitness {
+            latency_ms: profile.witness_latency_ms,
+            is_steady: profile.steady_witness,
+            unmounted: profile.unmounted_share.then_some(NodeId(1)),
+            ..QuorumWitness::default()
+        }
+    }
+
     /// As a share does it: a version is written once.
-    fn perform(&mut self, call: WitnessCall) -> WitnessAnswer {
-        let found = self.records.get(&call.witness).copied();
+    fn perform(&mut self, node: NodeId, call: WitnessCall) -> WitnessAnswer {
+        let records = match self.unmounted == Some(node) {
+            true => self.mount_points.entry(node).or_default(),
+            false => &mut self.records,
+        };
+        let found = records.get(&call.witness).copied();
         match (call.step, found) {
             (WitnessStep::Find, None) => WitnessAnswer::Missing,
             (WitnessStep::Create(record), None) => {
-                self.records.insert(call.witness, (1, record));
+                records.insert(call.witness, (1, record));
                 WitnessAnswer::Written
             }
             (WitnessStep::Create(_), Some(_)) => WitnessAnswer::NoAnswer,
             (WitnessStep::Advance(committed), Some((version, record))) => {
-                self.records.insert(call.witness, (version, record.advanced_to(committed)));
+                records.insert(call.witness, (version, record.advanced_to(committed)));
                 WitnessAnswer::Written
             }
             (WitnessStep::Replace { version, before, record }, Some(known)) if (version - 1, before) == known => {
-                self.records.insert(call.witness, (version, record));
+                records.insert(call.witness, (version, record));
                 WitnessAnswer::Written
             }
             (_, Some((version, record))) => WitnessAnswer::Found { version, record },
             (_, None) => WitnessAnswer::NoAnswer,
         }
+    }
+
+    fn is_seen_by(&self, node: NodeId, witness: VoterId) -> bool {
+        let records = if self.unmounted == Some(node) { self.mount_points.get(&node) } else { Some(&self.records) };
+        records.is_some_and(|records| records.contains_key(&witness))
+    }
+
+    /// On the share, or in a mount point.
+    pub(crate) fn record(&self, witness: VoterId) -> Option<Record> {
+        let mut places = std::iter::once(&self.records).chain(self.mount_points.values());
+        places.find_map(|records| records.get(&witness)).map(|(_, record)| *record)
     }
 
     pub(crate) fn is_held_by(&self, voter: VoterId) -> bool {
@@ -77,6 +112,7 @@ impl QuorumWitness {
     pub(crate) fn heal(&mut self) {
         (self.lost_until, self.slow_until) = (0, 0);
         self.cut_off.clear();
+        self.unmounted = None;
     }
 }
 
@@ -90,6 +126,8 @@ impl World {
     pub(crate) fn plan_witness(&mut self) {
         if self.profile.witness {
             self.push(self.now + 500 * MS, Event::Witness(WitnessEvent::Choose));
+        }
+        if self.profile.witness && !self.profile.steady_witness {
             self.push(self.now + 3_000 * MS, Event::Witness(WitnessEvent::Trouble));
         }
     }
@@ -103,6 +141,8 @@ impl World {
         }
         let slow = if self.now < self.quorum_witness.slow_until { 600 * MS } else { 0 };
         let at = self.now + self.random.between(200 * US, 20 * MS) + self.random.below(slow + 1);
+        let latency = self.profile.witness_latency_ms * MS;
+        let at = at + self.random.between(latency * 7 / 10, latency);
         let (life, asked) = (self.computers[&node].life(), self.now);
         self.push(at, Event::Witness(WitnessEvent::Asked { node, life, asked, call }));
     }
@@ -114,19 +154,22 @@ impl World {
             WitnessEvent::Asked { node, life, asked, call } => {
                 let is_lost = self.now < self.quorum_witness.lost_until || self.quorum_witness.cut_off.contains(&node);
                 // A record is created so seldom that the times of trouble would hardly ever meet it.
-                let may_fail = self.chaos && self.profile.faults && matches!(call.step, WitnessStep::Create(_));
+                let may_fail =
+                    self.chaos && self.profile.has_random_faults() && matches!(call.step, WitnessStep::Create(_));
                 let is_lost = is_lost || may_fail && self.random.chance(10);
-                let answer = if is_lost { WitnessAnswer::NoAnswer } else { self.quorum_witness.perform(call) };
+                let answer = if is_lost { WitnessAnswer::NoAnswer } else { self.quorum_witness.perform(node, call) };
+                let answer = self.confirm_record(call, answer);
                 // Who becomes another program closes its links, and is missed for a moment.
                 let nobody_is_missed = !self.profile.faults && !self.profile.hand_overs;
                 if nobody_is_missed && takes_free_vote(call.step) && answer == WitnessAnswer::Written {
                     self.tell(&Fact::WitnessTaken { node });
                 }
                 let back = self.now + self.random.between(100 * US, 5 * MS);
-                let is_late = back > asked + PATIENCE || self.chaos && self.random.chance(2);
+                let timeout = asked + self.profile.witness_latency_ms * MS + TIMEOUT;
+                let is_late = back > timeout || self.chaos && !self.profile.steady_witness && self.random.chance(2);
                 let (at, answer) = match answer {
-                    WitnessAnswer::NoAnswer => (asked + PATIENCE, WitnessAnswer::NoAnswer),
-                    _ if is_late => (back.max(asked + PATIENCE), WitnessAnswer::NoAnswer),
+                    WitnessAnswer::NoAnswer => (timeout, WitnessAnswer::NoAnswer),
+                    _ if is_late => (back.max(timeout), WitnessAnswer::NoAnswer),
                     answer => (back, answer),
                 };
                 self.note(format!("the witness answers node {node}: {answer:?}"));
@@ -134,6 +177,16 @@ impl World {
                 self.push(at, Event::Service { node, life, what: ServiceEvent::Input(input) });
             }
         }
+    }
+
+    /// As service::witness::confirm: a new record counts when every node that is up finds it.
+    fn confirm_record(&self, call: WitnessCall, answer: WitnessAnswer) -> WitnessAnswer {
+        let state = self.witness.state();
+        let mut live = state.config().nodes.keys().filter(|node| state.active_incarnation(**node).is_some());
+        let is_new = call.step == WitnessStep::Find && matches!(answer, WitnessAnswer::Found { .. });
+        let is_confirmed = self.canary == Canary::TrustOwnMountPoint
+            || live.all(|node| self.quorum_witness.is_seen_by(*node, call.witness));
+        if is_new && !is_confirmed { WitnessAnswer::NoAnswer } else { answer }
     }
 
     /// The administrator sets one up, and takes another one now and then.
@@ -150,7 +203,7 @@ impl World {
         let client = self.clients.iter().position(crate::client::Client::idle);
         let (Some(group), Some(client), true) = (group, client, is_formed) else { return };
         let command = if is_set {
-            if !self.random.chance(15) {
+            if self.profile.steady_witness || !self.random.chance(15) {
                 return;
             }
             Command::Cluster(ClusterCommand::SetWitness { resource: String::new() })
@@ -174,6 +227,7 @@ impl World {
 
     fn trouble_witness(&mut self) {
         self.quorum_witness.cut_off.clear();
+        self.quorum_witness.unmounted = None;
         if !self.chaos {
             return;
         }
@@ -192,6 +246,7 @@ impl World {
             }
             4 => self.quorum_witness.put_back(),
             5 => self.quorum_witness.copy(),
+            6 if self.operator.idle() => self.quorum_witness.unmounted = Some(self.victim()),
             _ => {}
         }
         let next = until + self.random.between(0, 4_000) * MS;

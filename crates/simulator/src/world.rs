@@ -108,7 +108,7 @@ impl World {
             networks: Networks::new(if profile.two_networks { 2 } else { 1 }),
             clients: (0..profile.clients).map(Client::new).collect(),
             witness: Witness::new(canary.policies(), profile.answers_kept()),
-            quorum_witness: QuorumWitness::default(),
+            quorum_witness: QuorumWitness::new(&profile),
             forced: Forced::default(),
             invariants: Invariants::new(profile.answers_kept(), canary.caught_by()),
             trace: Trace::new(print),
@@ -141,12 +141,10 @@ impl World {
             let at = self.now + self.random.between(300 * MS, 1_500 * MS);
             self.push(at, Event::Client { client, what: ClientEvent::Act });
         }
-        if self.profile.faults {
+        if self.profile.has_random_faults() {
             self.push(self.now + 2_000 * MS, Event::Fault);
         }
-        if self.profile.hung_disks || self.profile.cut_links || self.profile.stalled_loops {
-            self.push(self.now + 2_500 * MS, Event::LastingFault);
-        }
+        self.plan_lasting_fault();
         if self.profile.evictions || !self.operator.idle() {
             self.push(self.now + 3_000 * MS, Event::Operator);
         }

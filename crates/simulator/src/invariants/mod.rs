@@ -23,6 +23,8 @@ mod persistent_state;
 mod queues;
 mod restarted_in_time;
 mod thresholds;
+mod witness_advances;
+mod witness_failover;
 mod witness_rests;
 
 use crate::computer::Computer;
@@ -76,6 +78,8 @@ impl Invariants {
             Box::new(acknowledged_writes::AcknowledgedWrites::new(kept)),
             Box::new(linearizable::Linearizable),
             Box::new(one_witness_record::OneWitnessRecord::default()),
+            Box::new(witness_advances::WitnessAdvances::default()),
+            Box::new(witness_failover::WitnessFailover::default()),
             Box::new(witness_rests::WitnessRests::default()),
         ])
     }

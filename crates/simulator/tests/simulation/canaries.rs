@@ -201,6 +201,36 @@ fn a_witness_that_is_created_twice_is_caught() {
 }
 
 #[test]
+fn a_witness_in_a_bare_mount_point_is_caught() {
+    caught_within(simulator::run::CHAOS_MS, Canary::TrustOwnMountPoint);
+}
+
+#[test]
+fn a_leader_that_counts_on_a_hung_disk_is_caught() {
+    caught_within(simulator::run::CHAOS_MS, Canary::CountStalledVoters);
+}
+
+#[test]
+fn a_leader_that_counts_on_a_follower_without_datagrams_is_caught() {
+    caught_within(simulator::run::CHAOS_MS, Canary::CountUnresponsiveVoters);
+}
+
+#[test]
+fn a_candidate_that_does_not_wait_for_the_witness_is_caught() {
+    caught_within(simulator::run::CHAOS_MS, Canary::CampaignDuringACall);
+}
+
+#[test]
+fn a_lease_that_is_too_short_for_the_witness_is_caught() {
+    caught_within(simulator::run::CHAOS_MS, Canary::IgnoreWitnessLatency);
+}
+
+#[test]
+fn a_record_that_stays_behind_the_log_is_caught() {
+    caught_within(2 * simulator::run::CHAOS_MS, Canary::NeverAdvanceTheWitness);
+}
+
+#[test]
 fn a_second_vote_that_anybody_has_is_caught() {
     caught(Canary::AnybodyHasSecondVotes);
 }

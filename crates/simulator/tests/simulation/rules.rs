@@ -17,14 +17,12 @@ const ELSEWHERE: &[(&str, u32, &str, &str)] = &[
     ("witness", 4, "crates/node/src/witness.rs", "the_vote_is_given_back_when_no_lease_rests_on_it"),
     ("witness", 7, "crates/node/src/voters/tests.rs", "a_lost_vote_is_given_to_another_node_before"),
     ("witness", 7, "crates/node/src/voters/tests.rs", "the_extra_vote_goes_before"),
-    // Nothing to be kept to: the simulator does it to witnesses that nobody has.
-    ("witness", 8, "crates/simulator/src/quorum_witness.rs", "fn put_back"),
     ("witness", 9, "crates/consensus/tests/log/elections.rs", "a_leader_that_needs_its_second_vote_stays"),
     ("witness", 11, "crates/consensus/tests/log/elections.rs", "a_node_at_another_address_does_not_lead"),
 ];
 
 const PAGES: [(&str, &str, usize); 2] =
-    [("leases", "docs/decisions/0002-leases.md", 26), ("witness", "docs/decisions/0015-witness.md", 11)];
+    [("leases", "docs/decisions/0002-leases.md", 26), ("witness", "docs/decisions/0015-witness.md", 12)];
 
 fn read(path: &str) -> String {
     let root: PathBuf = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");

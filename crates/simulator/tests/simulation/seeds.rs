@@ -57,6 +57,19 @@ fn nothing_comes_of_the_loss_of_what_is_not_needed() {
     assert!(summary.counts.faults > QUIET_SEEDS, "{:?}", summary.counts);
 }
 
+/// The runs are long enough for the record to advance, too.
+#[test]
+fn one_node_and_the_witness_go_on_without_the_other() {
+    let chaos_ms = 2 * simulator::run::CHAOS_MS;
+    let mut conditions = Conditions::new(chaos_ms, Canary::None);
+    conditions.always = vec![Rare::WitnessFailover];
+    let summary = run_seeds(0, QUIET_SEEDS, &conditions, threads());
+    if let Some(failure) = &summary.failure {
+        panic!("{} --always witness-failover", replay(chaos_ms, failure));
+    }
+    assert!(summary.counts.removals > QUIET_SEEDS, "{:?}", summary.counts);
+}
+
 #[test]
 fn a_seed_gives_the_same_run_again() {
     let run = || {

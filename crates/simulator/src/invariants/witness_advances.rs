@@ -1,0 +1,52 @@
+//! Witness 8: while all is well, a free vote is less than a minute behind the log. So a node from an older backup does not get it.
+
+use super::Invariant;
+use super::restarted_in_time::are_well;
+use crate::clock::MS;
+use crate::fact::{Fact, Scene};
+use consensus::io::WitnessVote;
+use model::NodeId;
+
+const LIMIT_MS: u64 = 60_000;
+
+#[derive(Default)]
+pub(super) struct WitnessAdvances {
+    /// An index that the record lacks, and since when it is committed.
+    missing: Option<(u64, u64)>,
+}
+
+impl Invariant for WitnessAdvances {
+    fn name(&self) -> &'static str {
+        "witness_advances"
+    }
+
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+        match fact {
+            Fact::Leads { .. } => self.missing = None,
+            Fact::Audit if scene.quorum_witness.is_steady => {
+                let Some(free_after) = free_after(scene).filter(|index| *index < scene.state.index()) else {
+                    self.missing = None;
+                    return Ok(());
+                };
+                self.missing.take_if(|(index, _)| *index <= free_after);
+                let (index, since) = *self.missing.get_or_insert((scene.state.index(), scene.now));
+                if scene.now > since + LIMIT_MS * MS {
+                    return Err(format!("the vote is free after {free_after}, a minute after {index} was committed"));
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+/// Of the witness that votes, while all nodes are well.
+fn free_after(scene: &Scene<'_>) -> Option<u64> {
+    let nodes: Vec<NodeId> = scene.state.config().nodes.keys().copied().collect();
+    let service = scene.computers.get(nodes.first()?)?.service.as_ref().filter(|_| are_well(scene, &nodes))?;
+    let record = service.node.status().voters.voters.iter().find_map(|voter| scene.quorum_witness.record(*voter))?;
+    match record.vote {
+        WitnessVote::Free((_, index)) => Some(index),
+        WitnessVote::Held(_) => None,
+    }
+}
