@@ -51,9 +51,18 @@ first=$(owner DB)
 must group move DB
 goes_on "$first"
 
-begin "a container has the disk's folder: the disk stays on its node until the container has ended"
+begin "a container has the disk's folder: the disk moves, and the container can write nothing there"
 first=$(owner DB)
-on "${first#n}" unshare --mount --propagation private sh -c 'echo $$ >/q/container && exec sleep 100000' &
+on "${first#n}" unshare --mount --propagation private sh -c 'echo $$ >/q/idle-container && exec sleep 100000' &
+await 30 "the container runs" test -s /q/idle-container
+must group move DB
+goes_on "$first"
+! nsenter --mount="/proc/$(cat /q/idle-container)/ns/mnt" touch /srv/data/late 2>/dev/null || fail "the container has written"
+kill "$(cat /q/idle-container)"
+
+begin "a container works in the disk's folder: the disk stays on its node until the container has ended"
+first=$(owner DB)
+on "${first#n}" unshare --mount --propagation private sh -c 'cd /srv/data && echo $$ >/q/container && exec sleep 100000' &
 await 30 "the container runs" test -s /q/container
 must --no-wait group move DB
 names_container() { ask resource log disk | grep -q "mount namespace of sleep ($(cat /q/container))"; }

@@ -12,6 +12,7 @@
 
 mod block_device;
 pub mod blocks;
+mod containers;
 mod content;
 mod device;
 mod ioctl;

@@ -2,11 +2,12 @@
 
 mod witness;
 
+use crate::containers::unmount_in_containers;
 use crate::device::{Access, Device};
 use crate::obstacle::obstacle;
 use crate::reservation::{self, NotTaken, Refused, Taker};
 use crate::unmount::unmount_all;
-use crate::{Disk, Ended, Key, Machine, Order, Reserved, mounts, seen, users};
+use crate::{Disk, Ended, Key, Machine, Mount, Order, Reserved, mounts, seen, users};
 use model::BootTime;
 use rustix::io::Errno;
 use rustix::time::{ClockId, clock_gettime};
@@ -158,6 +159,11 @@ fn let_go(machine: &Machine, paths: &[String], reserved: Reserved, folders: &[St
     }
     for disk in paths.iter().filter_map(|name| machine.named(name)) {
         // A mount in a container outlives the unmount. It would write as soon as any later owner clears the reservation.
+        let is_of_disk = |mount: &Mount| disk.devices().any(|device| mount.device() == Some(device));
+        if !is_free(&disk) && !machine.mounts().iter().any(is_of_disk) {
+            unmount_in_containers(is_of_disk)
+                .map_err(|error| Stop::failed(format!("{} cannot be unmounted in a container: {error}", disk.name)))?;
+        }
         if !becomes_free(&disk) {
             return Err(Stop(
                 Ended::InUse,
@@ -172,19 +178,20 @@ fn let_go(machine: &Machine, paths: &[String], reserved: Reserved, folders: &[St
     Ok(())
 }
 
+fn is_free(disk: &Disk) -> bool {
+    // The kernel looks for a holder before it asks the driver, so after any other error there is none.
+    !Device::open(disk, Access::Exclusive).is_err_and(|error| Errno::from_io_error(&error) == Some(Errno::BUSY))
+}
+
 fn becomes_free(disk: &Disk) -> bool {
     let begun = Instant::now();
-    loop {
-        match Device::open(disk, Access::Exclusive) {
-            Err(error) if Errno::from_io_error(&error) == Some(Errno::BUSY) => {}
-            // The kernel looks for a holder before it asks the driver, so after any other error there is none.
-            _ => return true,
-        }
+    while !is_free(disk) {
         if begun.elapsed() > PARTING {
             return false;
         }
         sleep(LOOK_AGAIN);
     }
+    true
 }
 
 fn boot_now() -> BootTime {

@@ -22,7 +22,7 @@ pub(crate) fn of_other_namespace(is_meant: impl Fn(&str) -> bool) -> Option<Stri
     })
 }
 
-fn pids() -> impl Iterator<Item = u32> {
+pub(crate) fn pids() -> impl Iterator<Item = u32> {
     let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
     entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok())
 }
