@@ -1,5 +1,6 @@
 //! The cluster that is struck: its groups, and whether it is whole.
 
+use crate::witness::{Witness, WitnessKind};
 use client::{Client, Endpoint, Refusal};
 use lab::quorate::Cluster;
 use lab::{Lab, Node, Skip, wait};
@@ -14,6 +15,7 @@ const STATE: &str = "/var/lib/quorate";
 const START_DEADLINE: Duration = Duration::from_secs(60);
 /// A node that does not answer is not waited for longer than this.
 const PATIENCE: Duration = Duration::from_secs(2);
+pub const VOTE_DEADLINE: Duration = Duration::from_secs(30);
 const LOOK_AGAIN: Duration = Duration::from_millis(200);
 /// A group that is online writes more often.
 const SILENCE_MAX: Duration = Duration::from_millis(1_000);
@@ -21,6 +23,7 @@ const SILENCE_MAX: Duration = Duration::from_millis(1_000);
 /// The lab with a cluster in it.
 pub struct Struck {
     runtime: Runtime,
+    pub witness: Witness,
     pub cluster: Cluster,
     pub lab: Lab,
 }
@@ -34,26 +37,25 @@ pub struct Seen {
 }
 
 impl Struck {
-    pub fn start(binary: &Path, nodes: usize) -> Result<Struck, Skip> {
+    pub fn start(binary: &Path, nodes: usize, witness: WitnessKind) -> Result<Struck, Skip> {
         let lab = Lab::with_nodes(nodes)?;
         lab.nodes().iter().try_for_each(|node| node.add_disk(STATE))?;
+        let witness = Witness::start(witness, &lab)?;
         let cluster = Cluster::found(&lab, binary)?;
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let struck = Struck { runtime: runtime.map_err(|error| Skip(error.to_string()))?, cluster, lab };
-        struck.set_witness()?;
+        let struck = Struck { runtime: runtime.map_err(|error| Skip(error.to_string()))?, witness, cluster, lab };
+        struck.set_witness(&struck.lab.nodes()[0])?;
         struck.make_groups()?;
         Ok(struck)
     }
 
-    /// Where the witness of the cluster is.
-    pub fn witness(&self) -> PathBuf {
-        self.lab.folder().join("witness")
-    }
-
-    fn set_witness(&self) -> Result<(), Skip> {
-        std::fs::create_dir(self.witness()).map_err(|error| Skip(error.to_string()))?;
-        let share = self.witness().display().to_string();
-        self.cluster.json(&self.lab, "n1", &["quorum", "set", "--file-share", &share]).map(drop)
+    pub fn set_witness(&self, asked: &Node) -> Result<(), Skip> {
+        let mut refusal = String::new();
+        let given = wait::within(VOTE_DEADLINE, || {
+            let set = self.ask(asked, |client| self.witness.set(client, VOTE_DEADLINE));
+            set.map_err(|refused| refusal = refused.message).ok()
+        });
+        given.ok_or_else(|| Skip(format!("the cluster gets no witness: {refusal}")))
     }
 
     fn make_groups(&self) -> Result<(), Skip> {
@@ -62,7 +64,7 @@ impl Struck {
         ask("n1", &["cluster", "set", "QuarantineThreshold=0"])?;
         ask("n1", &["db", "set", crate::clients::KEY])?;
         let program = std::env::current_exe().map_err(|error| Skip(error.to_string()))?;
-        for (group, node) in GROUPS.iter().zip(self.lab.nodes()) {
+        for (group, node) in GROUPS.iter().zip(self.lab.nodes().iter().cycle()) {
             // A group begins its life on the node that is asked for it.
             ask(node.name(), &["group", "create", group])?;
             ask("n1", &["group", "set", group, "FailoverThreshold=1000000"])?;

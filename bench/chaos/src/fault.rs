@@ -80,6 +80,10 @@ impl Fault {
 
     /// A ring of three is whole, and their halves are one node and the others.
     pub fn nodes_needed(self) -> usize {
-        if matches!(self, Fault::Ring | Fault::Halves) { 4 } else { 3 }
+        match self {
+            Fault::Ring | Fault::Halves => 4,
+            Fault::Bridge => 3,
+            _ => 2,
+        }
     }
 }

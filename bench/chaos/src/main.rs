@@ -9,6 +9,7 @@ mod nemesis;
 mod report;
 mod schedule;
 mod shape;
+mod witness;
 
 use clap::{Parser, Subcommand, ValueEnum};
 use cluster::Struck;
@@ -20,6 +21,7 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
+use witness::WitnessKind;
 
 /// Within this time after a fault the cluster has to be whole.
 const WHOLE_DEADLINE: Duration = Duration::from_secs(30);
@@ -33,9 +35,11 @@ struct Arguments {
     /// Decides which faults, where, in which order and for how long; random when not given.
     #[arg(long)]
     seed: Option<u64>,
-    /// 3 to 5.
-    #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u8).range(3..=5))]
+    /// 2 to 5.
+    #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u8).range(2..=5))]
     nodes: u8,
+    #[arg(long, value_enum, default_value = "share")]
+    witness: WitnessKind,
     /// Only these faults.
     #[arg(long, value_enum, value_delimiter = ',')]
     only: Vec<Fault>,
@@ -56,6 +60,9 @@ enum Role {
     /// What the groups run.
     #[command(hide = true)]
     Write { ledger: PathBuf },
+    /// The server of `--witness bucket`.
+    #[command(hide = true)]
+    Bucket,
 }
 
 impl Arguments {
@@ -75,14 +82,19 @@ impl Arguments {
             if names.is_empty() { String::new() } else { format!(" --{option} {}", names.join(",")) }
         };
         let (only, without) = (list("only", &self.only), list("without", &self.without));
-        format!("cargo run -- --seed {seed} --minutes {} --nodes {}{only}{without}", self.minutes, self.nodes)
+        let witness = if self.witness == WitnessKind::Bucket { " --witness bucket" } else { "" };
+        format!("cargo run -- --seed {seed} --minutes {} --nodes {}{witness}{only}{without}", self.minutes, self.nodes)
     }
 }
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    if let Some(Role::Write { ledger }) = &arguments.role {
-        return ledger::write(ledger).map_or_else(|error| failed(&error), |()| ExitCode::SUCCESS);
+    if let Some(role) = &arguments.role {
+        let done = match role {
+            Role::Write { ledger } => ledger::write(ledger),
+            Role::Bucket => witness::serve_bucket(),
+        };
+        return done.map_or_else(|error| failed(&error), |()| ExitCode::SUCCESS);
     }
     let seed = arguments.seed.unwrap_or_else(|| fastrand::u64(..1_000_000));
     println!("{}", arguments.line(seed));
@@ -106,7 +118,7 @@ fn run(arguments: &Arguments, seed: u64) -> Result<Report, lab::Skip> {
     if faults.is_empty() {
         return Err(lab::Skip("no fault is left".to_owned()));
     }
-    let struck = Struck::start(&arguments.quorate, arguments.nodes.into())?;
+    let struck = Struck::start(&arguments.quorate, arguments.nodes.into(), arguments.witness)?;
     let (stop, sockets) = (Arc::new(AtomicBool::new(false)), struck.sockets());
     let stopped = Arc::clone(&stop);
     let clients = std::thread::spawn(move || clients::run(&sockets, seed, &stopped));

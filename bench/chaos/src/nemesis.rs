@@ -1,20 +1,17 @@
 //! Does the faults, and undoes them.
 
-use crate::cluster::{GROUPS, Struck};
+use crate::cluster::{GROUPS, Struck, VOTE_DEADLINE};
 use crate::fault::Fault;
 use crate::schedule::{Place, Strike};
 use crate::shape;
 use client::{Object, PropertyChange, PropertyScope, Refusal, Value};
 use lab::{Health, Node, Process, Skip, Which, wait};
 use rustix::process::Signal;
-use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 const LOSS_PERCENT: u8 = 30;
 /// Another boot clock is ahead by a number of days.
 const CLOCK_STEP_S: i64 = 86_400;
 const CLOCK_STEPS: i64 = 30;
-const VOTE_DEADLINE: Duration = Duration::from_secs(30);
 
 impl Struck {
     /// The lab's nodes, that of the place first and the others in their order.
@@ -80,13 +77,8 @@ impl Struck {
             Fault::LeaderTransfer => {
                 asked = self.ask(struck, |client| async move { client.transfer_leader(name).await });
             }
-            Fault::WitnessLost => self.move_witness(&self.witness(), &self.witness_elsewhere())?,
-            Fault::WitnessEmptied => {
-                let (emptied, share) = (self.witness_elsewhere(), self.witness());
-                self.move_witness(&share, &emptied)?;
-                let replaced = std::fs::create_dir(&share).and_then(|()| std::fs::remove_dir_all(emptied));
-                replaced.map_err(|error| Skip(format!("{}: {error}", share.display())))?;
-            }
+            Fault::WitnessLost => self.witness.set_reachable(false)?,
+            Fault::WitnessEmptied => self.witness.empty()?,
             Fault::WitnessRemoved => {
                 asked = self.ask(struck, |client| async move { client.remove_witness(VOTE_DEADLINE).await });
             }
@@ -103,27 +95,11 @@ impl Struck {
         })
     }
 
-    fn witness_elsewhere(&self) -> PathBuf {
-        self.witness().with_extension("lost")
-    }
-
-    fn move_witness(&self, from: &Path, to: &Path) -> Result<(), Skip> {
-        std::fs::rename(from, to).map_err(|error| Skip(format!("{}: {error}", from.display())))
-    }
-
     /// Undoes whatever was done, and starts what does not run.
     pub fn heal(&self, strike: &Strike, nodes: &[&Node]) -> Result<(), Skip> {
         match strike.fault {
-            Fault::WitnessLost => self.move_witness(&self.witness_elsewhere(), &self.witness())?,
-            Fault::WitnessRemoved => {
-                let share = self.witness().display().to_string();
-                let set = |client: client::Client, share: String| async move {
-                    client.set_file_share_witness(&share, VOTE_DEADLINE).await
-                };
-                let given =
-                    wait::within(VOTE_DEADLINE, || self.ask(nodes[1], |client| set(client, share.clone())).ok());
-                given.ok_or_else(|| Skip("the cluster gets no witness again".to_owned()))?;
-            }
+            Fault::WitnessLost => self.witness.set_reachable(true)?,
+            Fault::WitnessRemoved => self.set_witness(nodes[1])?,
             Fault::VoteTaken => {
                 let name = nodes[0].name();
                 let given = wait::within(VOTE_DEADLINE, || self.set_weight(nodes[1], name, 1).ok());

@@ -13,6 +13,7 @@
 //! for disks `mkfs.ext4` (e2fsprogs) and a loop device.
 
 pub mod browser;
+pub mod bucket;
 pub mod commits;
 mod cut;
 mod disk;
