@@ -74,8 +74,10 @@ pub(super) fn plan(me: VoterId, nodes: &Electorate, status: &Status, leaving: Op
     // The next leader gives one to itself: another node may not know yet that it has it, when nobody else can lead.
     let gives_second = is_wanted && leaving != Some(me);
     let wanted = wanted.or_else(|| second(me, nodes, status, &staying).filter(|_| gives_second));
+    // A node may be out of reach long before it is Down. Without the extra vote, the others could not even remove it.
+    let is_needed = matches!(status.extra.word, Word::Given { .. }) && makes_a_majority(status.voters.nodes().count());
     match (votes, wanted) {
-        (Some(old), wanted) if wanted != Some(old) => Some(VoterStep::Change(VoterChange::Remove(old))),
+        (Some(old), wanted) if wanted != Some(old) && !is_needed => Some(VoterStep::Change(VoterChange::Remove(old))),
         (None, Some(new)) => Some(VoterStep::Change(VoterChange::AddVoter(new))),
         _ => None,
     }

@@ -123,6 +123,21 @@ fn the_extra_vote_goes_before_the_second_node_loses_its_own() {
     }
 }
 
+/// Node 2 is Up, but cut off from the log.
+#[test]
+fn the_witness_keeps_its_vote_while_the_leader_needs_it() {
+    let (mut two, witness) = (nodes(2, &[]), VoterId::witness(1, 5));
+    two.is_dynamic = true;
+    let next = |word| {
+        let mut status = status(&[], &[], &[(1, 1_000), (2, 900)]);
+        status.voters.voters = vec![voter(1), voter(2), witness];
+        (status.extra.has_answered, status.extra.word) = (true, word);
+        plan_voters(voter(1), &two, &[voter(1), voter(2)], &status, true)
+    };
+    assert_eq!(next(Word::None), Some(VoterStep::Change(VoterChange::Remove(witness))));
+    assert_eq!(next(Word::Given { was_free: true }), None);
+}
+
 #[test]
 fn nobody_is_left_alone_with_a_witness_that_does_not_answer() {
     let (mut two, witness) = (nodes(2, &[2]), VoterId::witness(1, 5));
