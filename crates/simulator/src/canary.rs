@@ -220,7 +220,7 @@ impl Canary {
             BrokenWitness::NeverAdvanced => {
                 profile.add(Rare::Witness);
                 profile.add(Rare::Quiet);
-                profile.steady_witness = true;
+                (profile.steady_witness, profile.hand_overs, profile.evictions) = (true, false, false);
             }
             BrokenWitness::AnybodyHasSecondVotes => {
                 (profile.nodes, profile.faults, profile.witness) = (2, true, false);

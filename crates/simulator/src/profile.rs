@@ -51,7 +51,7 @@ pub(crate) struct Profile {
     pub witness: bool,
     /// How long a call to the witness takes at most, where it is far away.
     pub witness_latency_ms: u64,
-    /// The witness has no trouble of its own, and the administrator keeps it.
+    /// The witness has no trouble of its own, and the administrator leaves the votes alone.
     pub steady_witness: bool,
     /// One node has a bare mount point instead of the witness's share, all the time.
     pub unmounted_share: bool,

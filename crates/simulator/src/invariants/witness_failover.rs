@@ -1,5 +1,5 @@
-//! Witness 1, 12: one healthy node and the witness are a majority. They remove the other node in time, whatever is wrong with it. If it is off or
-//! frozen, the healthy node also keeps its lease, however slow the witness is.
+//! Witness 1, 12: one healthy node and the witness are a majority. They commit changes and grant leases, whatever is wrong with the other node.
+//! If it is off or frozen, they remove it, and the healthy node keeps its lease however slow the witness is.
 
 use super::restarted_in_time::are_well;
 use super::{Invariant, name_of};
@@ -8,12 +8,14 @@ use crate::event::Life;
 use crate::fact::{Fact, Scene};
 use crate::lasting::Lasting;
 use consensus::io::WitnessVote;
-use model::{Incarnation, NodeId};
+use model::NodeId;
 
 /// A node that does not keep up with the log has some seconds; then its lease has to end.
 const LIMIT_MS: u64 = 12_000;
 /// An election and a lease take longer by so many calls to the witness.
 const CALLS: u64 = 10;
+/// What was sent before the fault has arrived by then.
+const UNDER_WAY_MS: u64 = 100;
 /// Both nodes have been members for so long, beside a free vote: the leader has measured the witness, and the leases have followed.
 const SETTLED_MS: u64 = 1_000;
 
@@ -27,8 +29,10 @@ struct Failover {
     kind: Lasting,
     since: u64,
     until: u64,
-    /// Of both nodes, when the fault began.
-    incarnations: Vec<(NodeId, Option<Incarnation>)>,
+    /// The index that was committed shortly after the fault began, when nothing from before it was under way any more.
+    index: u64,
+    /// The node that has to be removed.
+    dead: Option<NodeId>,
     /// The service that has to keep running.
     survivor: Option<(NodeId, Life)>,
 }
@@ -44,11 +48,8 @@ impl Invariant for WitnessFailover {
                 if !is_settled(scene) {
                     self.settled_since = scene.now;
                 }
-                // The administrator may shut the cluster down.
-                let mut services = scene.computers.values().filter_map(|computer| computer.service.as_ref());
-                let is_stopping = services.any(|service| service.stopping);
-                self.failover.take_if(|failover| is_stopping || scene.now >= failover.until);
-                self.failover.as_ref().map_or(Ok(()), |failover| failover.check(scene))
+                self.failover.take_if(|failover| scene.now >= failover.until);
+                self.failover.as_mut().map_or(Ok(()), |failover| failover.check(scene))
             }
             Fact::LoneFault { node, kind, until } => {
                 let settled_ms = SETTLED_MS + 2 * scene.quorum_witness.latency_ms;
@@ -63,29 +64,35 @@ impl Invariant for WitnessFailover {
 
 impl Failover {
     fn new(scene: &Scene<'_>, failed: NodeId, kind: Lasting, until: u64) -> Failover {
+        let is_dead = matches!(kind, Lasting::PowerOff | Lasting::Frozen);
         // Beside a fast witness the lease is as short as the administrator has set it.
-        let keeps_lease = matches!(kind, Lasting::PowerOff | Lasting::Frozen) && scene.quorum_witness.latency_ms > 0;
+        let keeps_lease = is_dead && scene.quorum_witness.latency_ms > 0;
         let survivor = scene.computers.values().find(|computer| computer.node != failed && keeps_lease);
         Failover {
             kind,
             since: scene.now,
             until,
-            incarnations: scene.computers.keys().map(|node| (*node, scene.state.active_incarnation(*node))).collect(),
+            index: scene.state.index(),
+            dead: is_dead.then_some(failed),
             survivor: survivor.map(|computer| (computer.node, computer.life())),
         }
     }
 
-    fn check(&self, scene: &Scene<'_>) -> Result<(), String> {
+    fn check(&mut self, scene: &Scene<'_>) -> Result<(), String> {
         let (kind, waited_ms) = (self.kind, (scene.now - self.since) / MS);
         if let Some((node, _)) = self.survivor.filter(|(node, life)| scene.computers[node].life() != *life) {
             return Err(format!("{} has lost its lease {waited_ms} ms after {kind:?} of the other", name_of(node)));
         }
-        let is_removed = self.incarnations.iter().any(|(node, was)| scene.state.active_incarnation(*node) != *was);
+        if waited_ms < UNDER_WAY_MS {
+            self.index = scene.state.index();
+        }
+        let is_removed = self.dead.is_none_or(|dead| scene.state.active_incarnation(dead).is_none());
+        let commits = scene.state.index() > self.index;
         let is_served = scene.computers.values().any(|computer| {
             let grant = computer.service.as_ref().and_then(|service| service.grant);
             grant.is_some_and(|(until, _)| until > computer.boot(scene.now))
         });
-        if waited_ms > LIMIT_MS + CALLS * scene.quorum_witness.latency_ms && !(is_removed && is_served) {
+        if waited_ms > LIMIT_MS + CALLS * scene.quorum_witness.latency_ms && !(commits && is_removed && is_served) {
             return Err(format!("no node goes on with the witness {waited_ms} ms after {kind:?} of one"));
         }
         Ok(())
