@@ -143,8 +143,9 @@ impl Apply<'_> {
         let list = self.state.config.cluster.access.as_deref();
         match list.is_some_and(|list| list.rights_of_key(key).contains(Rights::CHANGE)) {
             true => Ok(()),
-            false => Err(Refused::new(Win32Code::ERROR_ACCESS_DENIED, say!(TokenIsRevoked))
-                .next("sudo quorate access token NAME full")),
+            false => {
+                Err(Refused::new(Win32Code::ERROR_ACCESS_DENIED, say!(TokenIsRevoked)).next("quorate access list"))
+            }
         }
     }
 

@@ -54,11 +54,9 @@ pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
         MemberCommand::Adapters { node, incarnation, adapters } => {
             Wire::Adapters(Adapters { node: node.0, incarnation: incarnation.0, adapters: adapters_to_wire(adapters) })
         }
-        MemberCommand::Unreached { node, incarnation, interfaces } => Wire::Unreached(Unreached {
-            node: node.0,
-            incarnation: incarnation.0,
-            interfaces: interfaces.iter().map(|interface| encode_guid(interface.0)).collect(),
-        }),
+        MemberCommand::Unreached { node, incarnation, interfaces } => {
+            Wire::Unreached(unreached_to_wire(*node, *incarnation, interfaces))
+        }
         MemberCommand::SwitchedOff { node, incarnation } => {
             Wire::SwitchedOff(SwitchedOff { node: node.0, incarnation: incarnation.map(|incarnation| incarnation.0) })
         }
@@ -74,14 +72,9 @@ pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
         MemberCommand::HandOver { node, incarnation, number, lease_ms } => {
             Wire::HandOver(HandOver { node: node.0, incarnation: incarnation.0, number: *number, lease_ms: *lease_ms })
         }
-        MemberCommand::HandedOver { node, incarnation, number, version, versions } => Wire::HandedOver(HandedOver {
-            lowest_version: versions.lowest.as_dword(),
-            highest_version: versions.highest.as_dword(),
-            node: node.0,
-            incarnation: incarnation.0,
-            number: *number,
-            version: version.clone(),
-        }),
+        MemberCommand::HandedOver { node, incarnation, number, version, versions } => {
+            Wire::HandedOver(handed_over_to_wire(*node, *incarnation, *number, version, *versions))
+        }
         MemberCommand::Stopping { node, incarnation } => {
             Wire::Stopping(Stopping { node: node.0, incarnation: incarnation.0 })
         }
@@ -96,6 +89,28 @@ pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
         }
     };
     wire::NodeCommand { command: Some(command) }
+}
+
+fn unreached_to_wire(node: NodeId, incarnation: Incarnation, interfaces: &[NetInterfaceId]) -> Unreached {
+    let interfaces = interfaces.iter().map(|interface| encode_guid(interface.0)).collect();
+    Unreached { node: node.0, incarnation: incarnation.0, interfaces }
+}
+
+fn handed_over_to_wire(
+    node: NodeId,
+    incarnation: Incarnation,
+    number: u32,
+    version: &str,
+    versions: VersionRange,
+) -> HandedOver {
+    HandedOver {
+        lowest_version: versions.lowest.as_dword(),
+        highest_version: versions.highest.as_dword(),
+        node: node.0,
+        incarnation: incarnation.0,
+        number,
+        version: version.to_owned(),
+    }
 }
 
 fn released_to_wire(

@@ -190,6 +190,23 @@ fn node() -> impl Strategy<Value = LogCommand> {
     .prop_map(|command| Command::Node(command).into())
 }
 
+fn join() -> impl Strategy<Value = MemberCommand> {
+    (node_id(), incarnation(), bytes(), text(), any::<u32>(), version(), version(), any::<[bool; 2]>()).prop_map(
+        |(node, incarnation, release_key, version, pid, lowest, highest, [ignore_persistent_state, lost_lease])| {
+            MemberCommand::Join {
+                node,
+                incarnation,
+                release_key,
+                version,
+                pid,
+                versions: VersionRange { lowest, highest },
+                ignore_persistent_state,
+                lost_lease,
+            }
+        },
+    )
+}
+
 fn member() -> impl Strategy<Value = LogCommand> {
     use MemberCommand::*;
     let down = prop_oneof![Just(DownCause::LeaseExpired), Just(DownCause::Restarted)];
@@ -198,20 +215,7 @@ fn member() -> impl Strategy<Value = LogCommand> {
     let groups = vec((group_id(), any::<u64>().prop_map(Epoch)), 0..4);
     prop_oneof![
         new_node().prop_map(Add),
-        (node_id(), incarnation(), bytes(), text(), any::<u32>(), version(), version(), any::<[bool; 2]>()).prop_map(
-            |(node, incarnation, release_key, version, pid, lowest, highest, [ignore_persistent_state, lost_lease])| {
-                Join {
-                    node,
-                    incarnation,
-                    release_key,
-                    version,
-                    pid,
-                    versions: VersionRange { lowest, highest },
-                    ignore_persistent_state,
-                    lost_lease,
-                }
-            }
-        ),
+        join(),
         (node_id(), incarnation(), down, any::<u32>()).prop_map(|(node, incarnation, cause, silent_ms)| Down {
             node,
             incarnation,

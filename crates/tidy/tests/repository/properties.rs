@@ -26,7 +26,11 @@ fn every_row_is_sound() {
             let name = property.name;
             let default = default_value(property);
             assert_eq!(default.type_name(), property.syntax.value_type_name(), "{owner} {name}");
-            assert!(!property.meaning.is_empty() && (1..=2).contains(&property.level), "{owner} {name}");
+            assert!(
+                !property.meaning.is_empty()
+                    && (1..=u32::from(model::level::THIS_PROGRAM.highest.level)).contains(&property.level),
+                "{owner} {name}"
+            );
             let settable = Property { access: Access::ReadWrite, ..*property };
             assert_eq!(check(&settable, &default), Ok(()), "{owner} {name}: the default is out of range");
             assert!(
