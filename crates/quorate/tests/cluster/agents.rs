@@ -156,6 +156,8 @@ fn an_unknown_agent_is_warned_of_until_its_leftover_is_declared() {
     assert!(!is_warned_of());
     let second = dev.run(&["resource", "create", "second", "--group", "G", "--type", "ocf:mine:keeper"]);
     assert_eq!(stderr(&second), "");
+    dev.json(&["resource", "create", "script", "--group", "G", "--type", "Generic Script"]);
+    refused(&dev.run(&["resource", "set", "script", "Leftover=exlusive"]), "none, service or exclusive");
 }
 
 #[test]

@@ -74,12 +74,12 @@ fn agent<'a>(state: &'a State, type_name: &str) -> Option<&'a Key> {
     state.hive().key(&join(&Object::ResourceType(type_name.into()).path(), AGENT))
 }
 
-/// By name and by id: the agents' types of resources that do not exist yet.
+/// By name and by id: the types of resources that do not exist yet.
 type Made = BTreeMap<Folded, String>;
 
-/// The agent's type that an object is of, or is.
+/// The resource type that an object is of, or is.
 fn type_of(state: &State, made: &Made, kind: ObjectKind, name: &str) -> Option<String> {
-    let type_name = match kind {
+    Some(match kind {
         ObjectKind::Resource => match made.get(&fold::fold(name)) {
             Some(type_name) => type_name.clone(),
             None => {
@@ -89,8 +89,7 @@ fn type_of(state: &State, made: &Made, kind: ObjectKind, name: &str) -> Option<S
         },
         ObjectKind::ResourceType => state.resolve_type(name).ok()?.name.clone(),
         _ => return None,
-    };
-    AgentName::is_one(&type_name).then_some(type_name)
+    })
 }
 
 fn text<'a>(key: &'a Key, name: &str) -> &'a str {
@@ -133,9 +132,7 @@ pub(super) fn check_changes(state: &State, command: &mut Command) -> Result<(), 
     let mut made = Made::new();
     let Command::Transaction(transaction) = command else { return check_command(state, &made, command) };
     for (index, step) in transaction.steps.iter_mut().enumerate() {
-        if let Command::Resource(ResourceCommand::Create { id, name, type_name, .. }) = step
-            && AgentName::is_one(type_name)
-        {
+        if let Command::Resource(ResourceCommand::Create { id, name, type_name, .. }) = step {
             let names = [fold::fold(name), fold::fold(&id.to_string())];
             made.extend(names.map(|name| (name, type_name.clone())));
         }
@@ -157,9 +154,14 @@ fn check_command(state: &State, made: &Made, command: &mut Command) -> Result<()
         _ => return Ok(()),
     };
     let Some(type_name) = type_of(state, made, kind, object) else { return Ok(()) };
-    let Some(agent) = agent(state, &type_name) else { return Ok(()) };
+    let agent = agent(state, &type_name);
+    let is_script = resource_types::implementation(&type_name)
+        .is_some_and(|known| model::property::find(known.optional, LEFTOVER).is_some());
+    if agent.is_none() && !is_script {
+        return Ok(());
+    }
     for change in changes {
-        let checked = match agent.subkey(&change.name) {
+        let checked = match agent.and_then(|agent| agent.subkey(&change.name)) {
             Some(parameter) => {
                 change.name = parameter.name().into();
                 check_value(parameter, change)
