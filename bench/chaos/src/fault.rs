@@ -64,7 +64,7 @@ pub enum Fault {
     LeaderTransfer,
     /// No node reaches the witness
     WitnessLost,
-    /// What the witness knew is deleted
+    /// What the witness knew is deleted, and later it is set up again
     WitnessEmptied,
     /// The cluster is to do without a witness, and then to have one again
     WitnessRemoved,

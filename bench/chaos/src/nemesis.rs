@@ -99,7 +99,7 @@ impl Struck {
     pub fn heal(&self, strike: &Strike, nodes: &[&Node]) -> Result<(), Skip> {
         match strike.fault {
             Fault::WitnessLost => self.witness.set_reachable(true)?,
-            Fault::WitnessRemoved => self.set_witness(nodes[1])?,
+            Fault::WitnessEmptied | Fault::WitnessRemoved => self.set_witness(nodes[1])?,
             Fault::VoteTaken => {
                 let name = nodes[0].name();
                 let given = wait::within(VOTE_DEADLINE, || self.set_weight(nodes[1], name, 1).ok());
