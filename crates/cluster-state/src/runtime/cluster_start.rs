@@ -257,6 +257,8 @@ impl Apply<'_> {
         let because = say!(NodeIsPaused { node: name_of_node(self.state, runtime.owner) });
         let Choice { node, refused } = self.state.plan_placement(group, Occasion::Failure);
         match node {
+            // A running resource can be moved into a group that waits. The group then stays where that runs (R0).
+            Some(_) if self.state.group_has_residue(group) => {}
             Some(to) => {
                 let reason = Reason { level: Level::Warning, rule: "policies 9", because, refused };
                 self.change_owner(group, to, false, Some(reason));
