@@ -7,6 +7,8 @@ use consensus::BrokenWitness;
 pub struct Broken {
     /// The agent starts before it has applied the index of its latest grant (against leases 7).
     pub start_before_grant_index: bool,
+    /// A quarantined node stays out although no other node is up (against policies 13.9).
+    pub keep_quarantine: bool,
     pub witness: BrokenWitness,
     /// Of the state machine.
     pub policies: cluster_state::Broken,

@@ -76,6 +76,13 @@ pub enum EndCause {
     LogLost(LogLoss),
 }
 
+impl EndCause {
+    /// The node was running, and lost its lease: its next start is a recovery (policies 7.15).
+    pub fn is_lost_lease(self) -> bool {
+        matches!(self, EndCause::LeaseEnded | EndCause::HostFinished | EndCause::Removed)
+    }
+}
+
 /// Half a sentence about this incarnation.
 impl std::fmt::Display for EndCause {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {

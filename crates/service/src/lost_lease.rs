@@ -7,7 +7,7 @@ use std::path::Path;
 const FILE: &str = "lost-lease";
 
 pub fn note(state_dir: &Path, cause: EndCause) {
-    if matches!(cause, EndCause::LeaseEnded | EndCause::HostFinished | EndCause::Removed) {
+    if cause.is_lost_lease() {
         // Without the file, groups only wait longer.
         drop(std::fs::write(state_dir.join(FILE), ""));
     }

@@ -52,11 +52,14 @@ pub enum Canary {
     AnybodyHasSecondVotes,
     CreateTheWitnessAgain,
     TrustOwnMountPoint,
+    WitnessIgnoresConditions,
     CountStalledVoters,
     CountUnresponsiveVoters,
     CampaignDuringACall,
     IgnoreWitnessLatency,
     NeverAdvanceTheWitness,
+    QuarantineTheSurvivor,
+    ForgetLostLease,
 }
 
 /// Every canary, with the rule that it breaks. `tests/simulation/rules.rs` has what breaks the others.
@@ -101,7 +104,10 @@ pub const CANARIES: &[(Canary, &str)] = &[
     (Canary::AnyLeaderGetsTheWitness, "a leader takes the witness's vote from a later one (witness 3)"),
     (Canary::AnybodyHasSecondVotes, "a node speaks for the second vote of another one (witness 6)"),
     (Canary::CreateTheWitnessAgain, "a leader creates the missing record of a witness a second time (witness 10)"),
+    (Canary::QuarantineTheSurvivor, "a quarantined node stays out when no other node is up (policies 13.9)"),
+    (Canary::ForgetLostLease, "after lost leases, groups wait for a node as long as after a boot (policies 7.15)"),
     (Canary::TrustOwnMountPoint, "a record that only one node finds gets a vote (witness 10)"),
+    (Canary::WitnessIgnoresConditions, "a bucket lets two nodes write the same version of the record (witness 2)"),
     (Canary::CountStalledVoters, "a follower whose disk hangs keeps the leader from the witness (witness 1)"),
     (
         Canary::CountUnresponsiveVoters,
@@ -144,6 +150,7 @@ impl Canary {
             Canary::DiskLies
             | Canary::AnybodyGetsTheWitness
             | Canary::AnyLeaderGetsTheWitness
+            | Canary::WitnessIgnoresConditions
             | Canary::AnybodyHasSecondVotes => "leader_completeness",
             Canary::SecondProcess | Canary::StartFromLostDisk => "starts_from_its_disk",
             Canary::AlwaysTakeTheWitness => "witness_rests",
@@ -152,7 +159,9 @@ impl Canary {
             | Canary::CountStalledVoters
             | Canary::CountUnresponsiveVoters
             | Canary::CampaignDuringACall
+            | Canary::QuarantineTheSurvivor
             | Canary::IgnoreWitnessLatency => "witness_failover",
+            Canary::ForgetLostLease => "recovery_wait",
             Canary::NeverAdvanceTheWitness => "witness_advances",
             Canary::IgnoreDependencies => "dependents",
             Canary::IgnoreAntiAffinity => "anti_affinity",
@@ -209,7 +218,11 @@ impl Canary {
                 profile.add(Rare::WitnessFailover);
                 profile.unmounted_share = true;
             }
-            BrokenWitness::None => {}
+            BrokenWitness::None if self == Canary::QuarantineTheSurvivor => {
+                profile.add(Rare::WitnessFailover);
+                profile.quick_quarantine = true;
+            }
+            BrokenWitness::None if self != Canary::WitnessIgnoresConditions => {}
             BrokenWitness::StalledVotersCount | BrokenWitness::UnresponsiveVotersCount => {
                 profile.add(Rare::WitnessFailover);
             }
@@ -279,7 +292,8 @@ impl Canary {
         let mut policies = self.policies();
         policies.forget_failovers |= self == Canary::OneDecidesOtherwise && node == NodeId(2);
         let start_before_grant_index = self == Canary::StartBeforeGrantIndex;
-        node::Broken { start_before_grant_index, witness: self.witness_rules(), policies }
+        let keep_quarantine = self == Canary::QuarantineTheSurvivor;
+        node::Broken { start_before_grant_index, keep_quarantine, witness: self.witness_rules(), policies }
     }
 
     fn witness_rules(self) -> BrokenWitness {

@@ -25,6 +25,8 @@ pub(crate) struct Computer {
     pub disk: Disk,
     pub service: Option<Service>,
     pub hosts: BTreeMap<HostNumber, Host>,
+    /// Its service has ended for a lost lease, and has not started since.
+    pub lost_lease: bool,
     /// A start is under way.
     pub starting: bool,
     /// The service is stopped (SIGSTOP) until then.
@@ -49,6 +51,7 @@ impl Computer {
             disk: Disk::new(cluster, VoterId { node, storage: 1 }),
             service: None,
             hosts: BTreeMap::new(),
+            lost_lease: false,
             starting: false,
             service_stalled_until: 0,
             loop_stalled_until: 0,

@@ -110,6 +110,10 @@ pub(crate) enum Fact<'a> {
         kind: Lasting,
         until: u64,
     },
+    /// A service starts whose previous life has lost its lease.
+    Recovers {
+        incarnation: Incarnation,
+    },
     /// Everything has come to rest after the chaos.
     AtRest {
         state: &'a State,

@@ -162,7 +162,10 @@ impl World {
             Some(EndCause::StateDiffers) => {
                 self.fail("states_are_compared", format!("the cluster says that node {node} has another state"));
             }
-            Some(cause) if !service.stopping => self.end_service(node, &format!("{cause:?}")),
+            Some(cause) if !service.stopping => {
+                self.computer(node).lost_lease = cause.is_lost_lease();
+                self.end_service(node, &format!("{cause:?}"));
+            }
             _ if released => self.end_service(node, "it was asked to stop"),
             _ => {}
         }

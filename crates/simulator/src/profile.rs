@@ -57,6 +57,8 @@ pub(crate) struct Profile {
     pub unmounted_share: bool,
     /// One of two nodes fails in a lasting way, and nothing else goes wrong: the other one and the witness have to go on.
     pub witness_failover: bool,
+    /// A node is quarantined after one unclean end.
+    pub quick_quarantine: bool,
     /// Quorum is forced on one node, once.
     pub forced_quorum: bool,
     /// The nodes share two networks, and one of them is lost now and then.
@@ -149,6 +151,7 @@ impl Profile {
             profile.witness_latency_ms = apart.pick(&[170, 300, 600, SLOWEST_WITNESS_MS]);
         }
         profile.unmounted_share = profile.witness_failover && apart.chance(10);
+        profile.quick_quarantine = profile.witness_failover && apart.chance(30);
         conditions.canary.fit_profile(&mut profile);
         profile
     }
@@ -232,6 +235,7 @@ impl Profile {
             steady_witness: false,
             unmounted_share: false,
             witness_failover: false,
+            quick_quarantine: false,
             forced_quorum: false,
             two_networks: false,
             beats: false,

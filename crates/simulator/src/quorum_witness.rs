@@ -1,6 +1,7 @@
 //! The place of the cluster's witness: one record that every node can reach, unless the way there is broken. It gets lost, slow, out of
 //! reach, unmounted on one node, emptied and put back to an older copy, and a write that nobody heard of may have been done all the same.
 
+use crate::administrator::dword;
 use crate::canary::Canary;
 use crate::clock::{MS, US};
 use crate::event::{Event, ServiceEvent, WitnessEvent};
@@ -26,6 +27,7 @@ pub(crate) struct QuorumWitness {
     pub latency_ms: u64,
     /// It has no trouble of its own.
     pub is_steady: bool,
+    ignores_conditions: bool,
     /// This node sees its own bare mount point instead.
     unmounted: Option<NodeId>,
     mount_points: BTreeMap<NodeId, Records>,
@@ -38,10 +40,11 @@ pub(crate) struct QuorumWitness {
 }
 
 impl QuorumWitness {
-    pub(crate) fn new(profile: &Profile) -> QuorumWitness {
+    pub(crate) fn new(profile: &Profile, canary: Canary) -> QuorumWitness {
         QuorumWitness {
             latency_ms: profile.witness_latency_ms,
             is_steady: profile.steady_witness,
+            ignores_conditions: canary == Canary::WitnessIgnoresConditions,
             unmounted: profile.unmounted_share.then_some(NodeId(1)),
             ..QuorumWitness::default()
         }
@@ -65,7 +68,9 @@ impl QuorumWitness {
                 records.insert(call.witness, (version, record.advanced_to(committed)));
                 WitnessAnswer::Written
             }
-            (WitnessStep::Replace { version, before, record }, Some(known)) if (version - 1, before) == known => {
+            (WitnessStep::Replace { version, before, record }, Some(known))
+                if (version - 1, before) == known || self.ignores_conditions =>
+            {
                 records.insert(call.witness, (version, record));
                 WitnessAnswer::Written
             }
@@ -202,7 +207,10 @@ impl World {
         let exists = state.resolve_resource(NAME).is_ok();
         let client = self.clients.iter().position(crate::client::Client::idle);
         let (Some(group), Some(client), true) = (group, client, is_formed) else { return };
-        let command = if is_set {
+        let command = if is_set && self.profile.quick_quarantine && state.config().cluster.quarantine_threshold != 1 {
+            let changes = vec![dword("QuarantineThreshold", 1)];
+            Command::Cluster(ClusterCommand::SetProperties { scope: PropertyScope::Common, changes })
+        } else if is_set {
             if self.profile.steady_witness || !self.random.chance(15) {
                 return;
             }

@@ -159,7 +159,12 @@ impl World {
         let started = computer.boot(now);
         let me = computer.voter();
         let form = computer.founder.then_some(form);
+        let lost_lease = std::mem::take(&mut computer.lost_lease);
+        if lost_lease {
+            self.tell(&Fact::Recovers { incarnation });
+        }
         let mut config = node_config(me, incarnation, life, form);
+        config.lost_lease = lost_lease && self.canary != Canary::ForgetLostLease;
         config.consensus.has_never_voted = has_never_voted;
         config.alone_ms = if self.forced.is_left(node) { CALLS_MS } else { 0 };
         let mut lease = membership::Config::new(node, incarnation, started);

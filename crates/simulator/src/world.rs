@@ -108,7 +108,7 @@ impl World {
             networks: Networks::new(if profile.two_networks { 2 } else { 1 }),
             clients: (0..profile.clients).map(Client::new).collect(),
             witness: Witness::new(canary.policies(), profile.answers_kept()),
-            quorum_witness: QuorumWitness::new(&profile),
+            quorum_witness: QuorumWitness::new(&profile, canary),
             forced: Forced::default(),
             invariants: Invariants::new(profile.answers_kept(), canary.caught_by()),
             trace: Trace::new(print),

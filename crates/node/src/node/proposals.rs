@@ -81,7 +81,7 @@ impl Node {
         if self.comparing.is_due(now.boot, &self.state) {
             self.proposals.push(LogCommand::Member(MemberCommand::Compare));
         }
-        if self.is_quarantined_survivor() && now.boot >= self.join_again_at {
+        if self.is_quarantined_survivor() && !self.broken.keep_quarantine && now.boot >= self.join_again_at {
             self.join_again_at = now.boot.plus_ms(JOIN_AGAIN_MS);
             let clear = NodeCommand::ClearQuarantine { node: self.me.node.to_string() };
             self.proposals.push(Command::Node(clear).into());

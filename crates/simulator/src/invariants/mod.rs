@@ -21,6 +21,7 @@ mod one_witness_record;
 mod owner_by_release;
 mod persistent_state;
 mod queues;
+mod recovery_wait;
 mod restarted_in_time;
 mod thresholds;
 mod witness_advances;
@@ -71,6 +72,7 @@ impl Invariants {
             Box::new(persistent_state::PersistentState::default()),
             Box::new(thresholds::Thresholds::default()),
             Box::new(queues::Queues),
+            Box::new(recovery_wait::RecoveryWait::default()),
             Box::new(restarted_in_time::RestartedInTime::default()),
             Box::new(group_dependencies::GroupDependencies::default()),
             Box::new(leader_completeness::LeaderCompleteness::default()),

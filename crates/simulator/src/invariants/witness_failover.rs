@@ -99,7 +99,7 @@ impl Failover {
     }
 }
 
-/// Both nodes are members and voters, and both know of a witness whose vote is free.
+/// Both nodes are voters, and members or in quarantine, and both know of a witness whose vote is free.
 fn is_settled(scene: &Scene<'_>) -> bool {
     let nodes: Vec<NodeId> = scene.computers.keys().copied().collect();
     let is_free =
@@ -108,7 +108,9 @@ fn is_settled(scene: &Scene<'_>) -> bool {
         && scene.computers.values().all(|computer| {
             computer.service.as_ref().is_some_and(|service| {
                 let voters = &service.node.status().voters.voters;
-                scene.state.active_incarnation(computer.node) == Some(service.incarnation)
+                let is_member = scene.state.active_incarnation(computer.node) == Some(service.incarnation);
+                let has_caught_up = || service.node.state().quarantine_of(computer.node).is_some();
+                (is_member || scene.state.quarantine_of(computer.node).is_some() && has_caught_up())
                     && voters.len() == 3
                     && voters.iter().any(is_free)
             })

@@ -201,6 +201,21 @@ fn a_witness_that_is_created_twice_is_caught() {
 }
 
 #[test]
+fn a_bucket_that_ignores_conditions_is_caught() {
+    caught_within(simulator::run::CHAOS_MS, Canary::WitnessIgnoresConditions);
+}
+
+#[test]
+fn a_survivor_that_stays_in_quarantine_is_caught() {
+    caught_within(2 * simulator::run::CHAOS_MS, Canary::QuarantineTheSurvivor);
+}
+
+#[test]
+fn a_long_wait_for_a_node_that_was_just_lost_is_caught() {
+    caught_within(simulator::run::CHAOS_MS, Canary::ForgetLostLease);
+}
+
+#[test]
 fn a_witness_in_a_bare_mount_point_is_caught() {
     caught_within(simulator::run::CHAOS_MS, Canary::TrustOwnMountPoint);
 }

@@ -1,0 +1,56 @@
+//! Policies 7.15: when a node that has lost its lease starts the cluster again, no group waits long for another node.
+
+use super::{Invariant, name_of};
+use crate::fact::{Fact, Scene};
+use cluster_state::State;
+use cluster_state::command::{LogCommand, MemberCommand};
+use cluster_state::runtime::waiting::Waiting;
+use model::Incarnation;
+use std::collections::BTreeSet;
+
+const LIMIT_MS: u64 = 5_000;
+
+#[derive(Default)]
+pub(super) struct RecoveryWait {
+    recovering: BTreeSet<Incarnation>,
+}
+
+impl Invariant for RecoveryWait {
+    fn name(&self) -> &'static str {
+        "recovery_wait"
+    }
+
+    fn observe(&mut self, _: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+        match fact {
+            Fact::Recovers { incarnation } => {
+                self.recovering.insert(*incarnation);
+                Ok(())
+            }
+            Fact::TookEffect { entry, before, after, .. } => match &entry.command {
+                LogCommand::Member(MemberCommand::Join { incarnation, .. })
+                    if self.recovering.remove(incarnation) && is_down(before) =>
+                {
+                    check_waits(after)
+                }
+                _ => Ok(()),
+            },
+            _ => Ok(()),
+        }
+    }
+}
+
+fn is_down(state: &State) -> bool {
+    state.config().nodes.keys().all(|node| state.active_incarnation(*node).is_none())
+}
+
+fn check_waits(state: &State) -> Result<(), String> {
+    for (id, group) in &state.config().groups {
+        if let Some(Waiting::ForNode { node, until }) = state.waiting(*id) {
+            let wait_ms = until.since_ms(state.time());
+            if wait_ms > LIMIT_MS {
+                return Err(format!("{} waits {wait_ms} ms for {} after a lost lease", group.name, name_of(node)));
+            }
+        }
+    }
+    Ok(())
+}
