@@ -25,7 +25,7 @@ pub enum WitnessKind {
 
 pub enum Witness {
     Share(PathBuf),
-    Bucket(RefCell<BucketServer>),
+    Bucket(Box<RefCell<BucketServer>>),
 }
 
 pub struct BucketServer {
@@ -40,7 +40,7 @@ impl Witness {
                 let share = lab.folder().join("witness");
                 std::fs::create_dir(&share).map(|()| Witness::Share(share))
             }
-            WitnessKind::Bucket => BucketServer::start(lab).map(|server| Witness::Bucket(server.into())),
+            WitnessKind::Bucket => BucketServer::start(lab).map(|server| Witness::Bucket(Box::new(server.into()))),
         };
         started.map_err(skip)
     }
