@@ -32,9 +32,11 @@ impl Node {
         self.status.voters.voters == [self.me]
     }
 
-    /// A quarantine is meant to keep groups on better nodes, and there is none (policies 13.9).
+    /// A quarantine is meant to keep groups on better nodes, and there is none (policies 13.9). A node that is up but does not follow the log
+    /// is not better: it keeps its lease only because no other node could take its groups (leases 18).
     pub(crate) fn is_quarantined_survivor(&self) -> bool {
-        let is_alone = || self.state.config().nodes.keys().all(|node| self.state.active_incarnation(*node).is_none());
+        let works = |node: &NodeId| self.state.active_incarnation(*node).is_some() && !self.keeping_up.is_late(*node);
+        let is_alone = || !self.state.config().nodes.keys().any(works);
         self.state.quarantine_of(self.me.node).is_some() && self.state.version() >= Version::SECOND && is_alone()
     }
 

@@ -82,11 +82,15 @@ impl KeepingUp {
         self.paces.get(&node).is_none_or(|pace| pace.reached.is_some_and(recent))
     }
 
+    /// Whether the node has lacked committed entries, or has not answered, for too long.
+    pub(crate) fn is_late(&self, node: NodeId) -> bool {
+        self.paces.get(&node).is_some_and(|pace| self.looked > pace.asked.plus_ms(BEHIND_MS))
+    }
+
     /// Members that stay behind while another one has caught up and could take what they run: what delays everybody is nobody's
     /// fault, and nothing is won by stopping what can run nowhere else.
     pub(crate) fn behind(&self, me: NodeId, state: &State) -> Vec<NodeId> {
-        let late = |pace: &Pace| self.looked > pace.asked.plus_ms(BEHIND_MS);
-        let late = self.paces.iter().filter(|(node, pace)| **node != me && late(pace)).map(|(node, _)| *node);
+        let late = self.paces.keys().copied().filter(|node| *node != me && self.is_late(*node));
         late.filter(|node| state.active_incarnation(*node).is_some() && self.has_heir(*node, state)).collect()
     }
 
@@ -137,7 +141,7 @@ mod tests {
         }
 
         fn is_late(&self) -> bool {
-            self.keeping_up.looked > self.keeping_up.paces[&OTHER.node].asked.plus_ms(BEHIND_MS)
+            self.keeping_up.is_late(OTHER.node)
         }
 
         fn has_caught_up(&self) -> bool {

@@ -93,7 +93,7 @@ pub struct Node {
     reads: Reads,
     snapshots: Snapshots,
     link: MembershipLink,
-    keeping_up: KeepingUp,
+    pub(crate) keeping_up: KeepingUp,
     comparing: Comparing,
     votes: VoteTargets,
     witness: WitnessLink,
