@@ -27,6 +27,8 @@ pub(crate) struct QuorumWitness {
     pub latency_ms: u64,
     /// It has no trouble of its own.
     pub is_steady: bool,
+    /// A record got its vote while a node that cannot see it was down. That node cannot go on with it.
+    pub is_one_sided: bool,
     ignores_conditions: bool,
     /// This node sees its own bare mount point instead.
     unmounted: Option<NodeId>,
@@ -185,12 +187,14 @@ impl World {
     }
 
     /// As service::witness::confirm: a new record counts when every node that is up finds it.
-    fn confirm_record(&self, call: WitnessCall, answer: WitnessAnswer) -> WitnessAnswer {
+    fn confirm_record(&mut self, call: WitnessCall, answer: WitnessAnswer) -> WitnessAnswer {
         let state = self.witness.state();
         let mut live = state.config().nodes.keys().filter(|node| state.active_incarnation(**node).is_some());
         let is_new = call.step == WitnessStep::Find && matches!(answer, WitnessAnswer::Found { .. });
-        let is_confirmed = self.canary == Canary::TrustOwnMountPoint
-            || live.all(|node| self.quorum_witness.is_seen_by(*node, call.witness));
+        let sees = |node: &NodeId| self.quorum_witness.is_seen_by(*node, call.witness);
+        let (live_see, all_see) = (live.all(sees), self.computers.keys().all(sees));
+        self.quorum_witness.is_one_sided |= is_new && live_see && !all_see;
+        let is_confirmed = live_see || self.canary == Canary::TrustOwnMountPoint;
         if is_new && !is_confirmed { WitnessAnswer::NoAnswer } else { answer }
     }
 
