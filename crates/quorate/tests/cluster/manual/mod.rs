@@ -21,6 +21,11 @@ const ELSEWHERE: [(&str, &str); 7] = [
 
 /// What a page needs: before its examples, or before what its text names.
 const PREPARED: &[(&str, Before, &str)] = &[
+    (
+        "CHANGELOG.md",
+        Before::Text,
+        "quorate group create Box; quorate resource create box --group Box --type ocf:heartbeat:docker",
+    ),
     ("docs/agents.md", Before::Text, "quorate group offline DB"),
     ("docs/events.md", Before::Text, "quorate cluster backup saved"),
     ("docs/file-shares.md", Before::Text, "quorate resource create Home-new --group Home --type 'File Share'"),
