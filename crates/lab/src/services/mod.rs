@@ -1,14 +1,16 @@
 //! Quorate on this machine alone, without namespaces: a service for each node, which a test starts and ends as a service manager would.
 
+mod ports;
 mod service;
 
+pub use ports::{free_address, free_ports};
 pub use service::Service;
 
 use crate::process::{kill, processes_naming};
 use crate::{Lease, settings, wait};
 use rustix::process::Signal;
 use serde_json::Value as Json;
-use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
+use std::net::SocketAddr;
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
@@ -16,8 +18,6 @@ use std::time::Duration;
 
 /// The longest that a test waits for something that has to happen.
 pub const DEADLINE: Duration = Duration::from_secs(60);
-/// Below the ports that the kernel gives to outgoing connections.
-const PORTS: std::ops::Range<u16> = 20_000..32_000;
 /// Of each log, when a test fails.
 const LINES_SHOWN: usize = 60;
 
@@ -219,16 +219,4 @@ fn run(program: &Path, socket: &Path, arguments: &[&str]) -> Output {
 pub fn is_member(program: &Path, socket: &Path) -> bool {
     let output = run(program, socket, &["-o", "json", "node", "status"]);
     serde_json::from_slice::<Json>(&output.stdout).is_ok_and(|status| status["member"] == true)
-}
-
-/// A free address of 127.0.0.1, for TCP and UDP.
-pub fn free_address() -> SocketAddr {
-    loop {
-        let span = u128::from(PORTS.end - PORTS.start);
-        let port = PORTS.start + (uuid::Uuid::new_v4().as_u128() % span) as u16;
-        let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
-        if TcpListener::bind(address).is_ok() && UdpSocket::bind(address).is_ok() {
-            return address;
-        }
-    }
 }

@@ -416,7 +416,7 @@ fn nginx_and_redis_run_under_their_agents() {
     let dir = tempfile::tempdir().unwrap();
     // The accounts of the services have to get through.
     fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
-    let (http, redis) = (free_port(), free_port());
+    let (http, redis) = (lab::services::free_ports(1), lab::services::free_ports(1));
     let place = |name: &str| dir.path().join(name).display().to_string();
     let pages = format!("server {{ listen 127.0.0.1:{http}; location / {{ return 200 'it works'; }} }}");
     // Debian's nginx logs errors to its standard error where nothing else is set, and the agent's `start` reads that until its end.
@@ -471,11 +471,4 @@ fn nginx_and_redis_run_under_their_agents() {
         dev.json(&["group", "offline", name]);
     }
     assert_eq!(answers(http, "GET / HTTP/1.0\r\n\r\n", "200 OK"), None);
-}
-
-fn free_port() -> u16 {
-    std::net::TcpListener::bind(("127.0.0.1", 0))
-        .and_then(|listener| listener.local_addr())
-        .expect("a port is free")
-        .port()
 }

@@ -54,6 +54,9 @@ pub fn stderr(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).expect("the output is text")
 }
 
+/// Two for each of five nodes, and the demo's.
+const DEV_PORTS: u16 = 11;
+
 /// A running `quorate dev`. Everything it started is gone when this is dropped.
 pub struct DevRun {
     pub dir: PathBuf,
@@ -80,7 +83,9 @@ impl DevRun {
 
     pub fn launch(dir: &Path, more: &[&str], variables: &[(&str, &Path)], lease: Lease) -> DevRun {
         let is_new = !dir.join("cluster.json").exists();
-        let mut dev = DevRun::spawn(dir, more, variables);
+        let base_port = is_new.then(|| format!("--base-port={}", lab::services::free_ports(DEV_PORTS)));
+        let more: Vec<&str> = more.iter().copied().chain(base_port.as_deref()).collect();
+        let mut dev = DevRun::spawn(dir, &more, variables);
         wait_until("quorate dev is ready", DEADLINE, || {
             if let Some(status) = dev.child.try_wait().expect("it is our child") {
                 panic!("quorate dev ended with {status}:\n{}", dev.printed());

@@ -1,0 +1,38 @@
+//! Ports of 127.0.0.1 for tests. A port is unbound before its service starts and while that is stopped, so being free is not enough: a test
+//! program hands the ports out in turn, and no two of its tests get the same one.
+
+use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
+use std::ops::Range;
+use std::sync::{LazyLock, Mutex, PoisonError};
+
+/// Below those that `quorate dev` chooses by itself, and those that the kernel gives to outgoing connections.
+const PORTS: Range<u16> = 10_000..20_000;
+
+/// It begins at random, which keeps two test programs apart.
+static NEXT: LazyLock<Mutex<u16>> =
+    LazyLock::new(|| Mutex::new(PORTS.start + (uuid::Uuid::new_v4().as_u128() % PORTS.len() as u128) as u16));
+
+/// A free address, for TCP and UDP.
+pub fn free_address() -> SocketAddr {
+    loopback(free_ports(1))
+}
+
+/// The first of `count` free ports in a row.
+pub fn free_ports(count: u16) -> u16 {
+    let mut next = NEXT.lock().unwrap_or_else(PoisonError::into_inner);
+    loop {
+        let first = if *next + count > PORTS.end { PORTS.start } else { *next };
+        *next = first + count;
+        if (first..*next).map(loopback).all(is_free) {
+            return first;
+        }
+    }
+}
+
+fn loopback(port: u16) -> SocketAddr {
+    SocketAddr::from((Ipv4Addr::LOCALHOST, port))
+}
+
+fn is_free(address: SocketAddr) -> bool {
+    TcpListener::bind(address).is_ok() && UdpSocket::bind(address).is_ok()
+}
