@@ -57,7 +57,10 @@ impl Services {
     /// Gives a new cluster leases of this length.
     #[must_use]
     pub fn with_lease(self, lease: Lease) -> Services {
-        self.text(1, &["cluster", "set", &lease.property()]);
+        // Until then it has the default lease, which a busy machine may lose.
+        let set = || self.run(1, &["cluster", "set", &lease.property()]).status.success().then_some(());
+        wait::until("the lease is set", DEADLINE, set);
+        self.wait_all_up();
         self
     }
 

@@ -236,13 +236,16 @@ fn a_mail_arrives_and_can_be_read() {
     let Some(server) = mail_server(&inbox) else { return };
     let programs = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/mail");
     let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap());
-    let variables = [("PATH", Path::new(&path)), ("QUORATE_TEST_SMTP", Path::new(&server.address))];
+    let spool = dir.path().join("spool");
+    let variables = [("PATH", Path::new(&path)), ("QUORATE_TEST_SPOOL", &spool)];
     let dev = DevRun::start_with(&dir.path().join("cluster"), &["--nodes", "1", "--no-demo"], &variables);
     dev.json(&["alert", "create", "ops", "--on", "health", "--mail", "ada@example.org,root@example.org"]);
     dev.json(&["health", "add", "größe", "--description", "Der Schrank ist 60 °C heiß"]);
+    wait_until("sendmail has it", DEADLINE, || spool.exists().then_some(()));
+    assert!(Command::new(programs.join("relay")).arg(&spool).arg(&server.address).status().unwrap().success());
     let mail = wait_until("it has arrived", DEADLINE, || {
         let mail = std::fs::read_dir(inbox.join("new")).ok()?.flatten().next()?;
-        let read = Command::new(programs.join("sendmail")).arg("--read").arg(mail.path()).output().unwrap();
+        let read = Command::new(programs.join("relay")).arg("--read").arg(mail.path()).output().unwrap();
         serde_json::from_slice::<Json>(&read.stdout).ok()
     });
     let text = |member: &str| mail[member].as_str().unwrap_or_default().to_owned();

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { goTo, picture, quorate, until } from './browser.js';
 
 const FAILOVERS = 10;
-/** The median. A single failover may take longer, because tests share their machine with others. */
+/** The median. Only an idle machine keeps it, so it is checked by `./check full ignored`, which sets QUORATE_CHECK_TIMES. */
 const SHOWN_WITHIN_MS = 200;
 
 /** Kills the owner of a group again and again, but not the service that serves the page. @param {import('playwright-core').Page} page @param {string} server */
@@ -41,7 +41,7 @@ export async function failovers(page, server) {
     }
     const median = delays.toSorted((a, b) => a - b)[FAILOVERS / 2];
     console.log(`a failover is shown ${median} ms after its event (median of ${delays.join(', ')})`);
-    assert.ok(median <= SHOWN_WITHIN_MS, 'failovers are shown in time');
+    if (process.env.QUORATE_CHECK_TIMES) assert.ok(median <= SHOWN_WITHIN_MS, 'failovers are shown in time');
 }
 
 /** @returns {string} */

@@ -93,7 +93,8 @@ impl DevRun {
             dev.printed().contains("Ctrl-C stops all nodes").then_some(())
         });
         if is_new {
-            dev.json(&["cluster", "set", &lease.property()]);
+            let set = || dev.run(&["cluster", "set", &lease.property()]).status.success().then_some(());
+            wait_until("the lease is set", DEADLINE, set);
         }
         dev
     }
