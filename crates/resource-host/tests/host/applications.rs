@@ -155,14 +155,17 @@ async fn a_flood_of_output_neither_blocks_nor_bloats_the_host() {
         let io = std::fs::read_to_string(format!("/proc/{pid}/io")).unwrap();
         io.lines().find_map(|line| line.strip_prefix("rchar: ")).unwrap().parse::<u64>().unwrap()
     };
-    // From when both run: a busy machine may start the second one late.
-    let before = read_bytes(host.pid());
-    eventually("the host has read 5 MB more", || read_bytes(host.pid()) > before + 5_000_000);
-    let memory = std::fs::read_to_string(format!("/proc/{}/status", host.pid())).unwrap();
-    // Not VmRSS: that counts the pages of the program too, as many as the kernel happens to have in its cache.
-    let resident = memory.lines().find_map(|line| line.strip_prefix("RssAnon:")).unwrap();
-    let resident_kb: u64 = resident.trim().trim_end_matches(" kB").parse().unwrap();
-    assert!(resident_kb < 16_000, "{resident_kb} kB");
+    let memory_kb_after = |bytes: u64| -> u64 {
+        let before = read_bytes(host.pid());
+        eventually("the host has read that much more", || read_bytes(host.pid()) > before + bytes);
+        let memory = std::fs::read_to_string(format!("/proc/{}/status", host.pid())).unwrap();
+        // Not VmRSS: that counts the pages of the program too, as many as the kernel happens to have in its cache.
+        let resident = memory.lines().find_map(|line| line.strip_prefix("RssAnon:")).unwrap();
+        resident.trim().trim_end_matches(" kB").parse().unwrap()
+    };
+    // Only the growth counts: what the host needs to start depends on the kernel. One that kept the flood would grow by all of it.
+    let (early_kb, late_kb) = (memory_kb_after(2_000_000), memory_kb_after(10_000_000));
+    assert!(late_kb < early_kb + 5_000, "from {early_kb} to {late_kb} kB");
     assert_eq!(status(&host.report(2).await), "online");
     host.ask_stop(2, 1).await;
     assert_eq!(status(&host.report(2).await), "offline");
