@@ -19,6 +19,7 @@ const PROGRAMS: &[(&str, &str)] = &[
 const AGENTS: &[(&str, [(&str, &str); 3])] = &[
     ("pgsql", [("folder", "pgdata"), ("greeting", "logfile"), ("port", "pgport")]),
     ("Filesystem", [("folder", "directory"), ("greeting", "device"), ("port", "fstype")]),
+    ("docker", [("folder", "mount_points"), ("greeting", "image"), ("port", "name")]),
 ];
 /// On storage that all nodes have.
 const FOLDERS: &[&str] = &["bin", "home", "ocf/resource.d/heartbeat", "srv/db/data", "srv/witness"];
