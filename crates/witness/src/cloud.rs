@@ -187,9 +187,16 @@ fn open(bucket: &Bucket, url: Option<String>) -> Result<Arc<dyn ObjectStore>, Er
     // A process may have chosen already.
     #[allow(deprecated, reason = "the other one needs more tools to build")]
     drop(rustls::crypto::ring::default_provider().install_default());
-    let retry = RetryConfig { backoff: BACKOFF, max_retries: RETRIES, retry_timeout: TIMEOUT };
     let is_clear = url.as_ref().is_some_and(|url| url.starts_with("http://"));
     let client = ClientOptions::new().with_timeout(TIMEOUT).with_connect_timeout(TIMEOUT).with_allow_http(is_clear);
+    // On a machine without CA certificates no client can be built with them. Plain HTTP needs them only for a proxy.
+    build(bucket, url.clone(), client.clone()).or_else(|error| {
+        if is_clear { build(bucket, url, client.with_no_system_certificates(true)) } else { Err(error) }
+    })
+}
+
+fn build(bucket: &Bucket, url: Option<String>, client: ClientOptions) -> Result<Arc<dyn ObjectStore>, Error> {
+    let retry = RetryConfig { backoff: BACKOFF, max_retries: RETRIES, retry_timeout: TIMEOUT };
     Ok(match bucket.provider {
         Provider::S3 => {
             let (Secret::Key(secret) | Secret::Token(secret)) = &bucket.secret;
