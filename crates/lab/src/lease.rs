@@ -1,5 +1,10 @@
 //! How long the leases of a tested cluster are.
 
+use crate::services::DEADLINE;
+use crate::wait;
+use std::fmt::Display;
+use std::process::Output;
+
 /// The product's default of one second does not survive a busy machine without real-time priority, so tests choose a longer one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Lease {
@@ -20,8 +25,22 @@ impl Lease {
         }
     }
 
-    /// The argument of `quorate cluster set`. Set it once, in a new cluster: a shorter lease counts only after twice the longer one.
-    pub fn property(self) -> String {
-        format!("SameSubnetThreshold={}", self.ms() / Lease::HEARTBEAT_MS)
+    /// Sets this lease with `run`, which runs `quorate` with the given arguments. Call it once, on a new cluster: a shorter
+    /// lease takes effect only after twice the longer one.
+    ///
+    /// The command is retried, because until it succeeds the cluster has the default lease, which a busy machine may lose.
+    pub fn set<E: Display>(self, mut run: impl FnMut(&[&str]) -> Result<(), E>) {
+        let threshold = format!("SameSubnetThreshold={}", self.ms() / Lease::HEARTBEAT_MS);
+        let mut last_error = String::new();
+        let attempt = || run(&["cluster", "set", &threshold]).map_err(|error| last_error = error.to_string()).ok();
+        assert!(wait::within(DEADLINE, attempt).is_some(), "the lease was not set within {DEADLINE:?}: {last_error}");
+    }
+
+    /// As [`Lease::set`], with a function that returns the command's output.
+    pub fn set_with_output(self, mut run: impl FnMut(&[&str]) -> Output) {
+        self.set(|arguments| {
+            let output = run(arguments);
+            output.status.success().then_some(()).ok_or_else(|| String::from_utf8_lossy(&output.stderr).into_owned())
+        });
     }
 }

@@ -57,9 +57,7 @@ impl Services {
     /// Gives a new cluster leases of this length.
     #[must_use]
     pub fn with_lease(self, lease: Lease) -> Services {
-        // Until then it has the default lease, which a busy machine may lose.
-        let set = || self.run(1, &["cluster", "set", &lease.property()]).status.success().then_some(());
-        wait::until("the lease is set", DEADLINE, set);
+        lease.set_with_output(|arguments| self.run(1, arguments));
         self.wait_all_up();
         self
     }

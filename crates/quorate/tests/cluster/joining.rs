@@ -13,7 +13,7 @@ fn create(services: &Services) {
     let created =
         services.json(1, &["cluster", "create", "joined", "--node-name", "n1", "--address", &address(services, 1)]);
     assert_eq!((&created["name"], &created["nodes_up"]), (&"joined".into(), &1.into()));
-    services.json(1, &["cluster", "set", &lab::Lease::Short.property()]);
+    lab::Lease::Short.set_with_output(|arguments| services.run(1, arguments));
 }
 
 fn join_code(services: &Services, id: u32) -> String {

@@ -19,7 +19,7 @@ fn typed(services: &Services, id: u32, line: &str) -> Output {
 fn create(services: &Services) {
     let address = &services.nodes[0].arguments[1];
     services.json(1, &["cluster", "create", "lasting", "--node-name", "n1", "--address", address]);
-    services.json(1, &["cluster", "set", &lab::Lease::Short.property()]);
+    lab::Lease::Short.set_with_output(|arguments| services.run(1, arguments));
     // No test waits a minute between an eviction and the next node.
     services.json(1, &["cluster", "set", "AddEvictDelay=0"]);
 }

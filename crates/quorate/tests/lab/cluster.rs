@@ -72,7 +72,7 @@ fn start(
         Cluster::found(&lab, Path::new(env!("CARGO_BIN_EXE_quorate"))).unwrap_or_else(|error| panic!("{error}"));
     // Root's heartbeats have real-time priority, so root tests the product's default.
     if lab.real_time_prefix().is_empty() {
-        cluster.ask(&lab, &["cluster", "set", &Lease::Short.property()]).unwrap_or_else(|error| panic!("{error}"));
+        Lease::Short.set(|arguments| cluster.ask(&lab, arguments).map(drop));
     }
     prepare(&lab, &cluster).unwrap_or_else(|error| panic!("{error}"));
     cluster.make_role(&lab, address).unwrap_or_else(|error| panic!("{error}"));

@@ -93,8 +93,7 @@ impl DevRun {
             dev.printed().contains("Ctrl-C stops all nodes").then_some(())
         });
         if is_new {
-            let set = || dev.run(&["cluster", "set", &lease.property()]).status.success().then_some(());
-            wait_until("the lease is set", DEADLINE, set);
+            lease.set_with_output(|arguments| dev.run(arguments));
         }
         dev
     }
