@@ -86,7 +86,7 @@ impl Cloud {
     /// As [`crate::FileShare::new`]. Calls are made on `runtime`, and wait for it: never from one of its own threads.
     pub fn new(bucket: &Bucket, cluster: Guid, number: u32, runtime: Handle) -> Result<Cloud, PlaceError> {
         let directory = Path::from(format!("quorate-{cluster}-{number}"));
-        let store = open(bucket, url_of(bucket)?).map_err(|error| fail(&directory, &error))?;
+        let store = open(bucket, url_of(bucket)?, &directory)?;
         let cache = Arc::new(Mutex::new(Cache { version: 1, read: None }));
         Ok(Cloud { owner: Owner { cluster, number }, store, directory, runtime, cache })
     }
@@ -183,7 +183,7 @@ fn url_of(bucket: &Bucket) -> Result<Option<String>, PlaceError> {
     }
 }
 
-fn open(bucket: &Bucket, url: Option<String>) -> Result<Arc<dyn ObjectStore>, Error> {
+fn open(bucket: &Bucket, url: Option<String>, directory: &Path) -> Result<Arc<dyn ObjectStore>, PlaceError> {
     // A process may have chosen already.
     #[allow(deprecated, reason = "the other one needs more tools to build")]
     drop(rustls::crypto::ring::default_provider().install_default());
@@ -191,7 +191,11 @@ fn open(bucket: &Bucket, url: Option<String>) -> Result<Arc<dyn ObjectStore>, Er
     let client = ClientOptions::new().with_timeout(TIMEOUT).with_connect_timeout(TIMEOUT).with_allow_http(is_clear);
     // On a machine without CA certificates no client can be built with them. Plain HTTP needs them only for a proxy.
     build(bucket, url.clone(), client.clone()).or_else(|error| {
-        if is_clear { build(bucket, url, client.with_no_system_certificates(true)) } else { Err(error) }
+        match build(bucket, url, client.with_no_system_certificates(true)) {
+            Ok(store) if is_clear => Ok(store),
+            Ok(_) => Err(PlaceError::new("this machine has no CA certificates for HTTPS (install ca-certificates)")),
+            Err(_) => Err(fail(directory, &error)),
+        }
     })
 }
 
