@@ -4,11 +4,11 @@
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use model::Guid;
-use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::io::{self, Read, Write};
+use std::net::TcpStream;
 use std::process::{Child, Command, Stdio};
 use std::sync::LazyLock;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, SystemTime};
 use tempfile::TempDir;
 use tokio::runtime::{Handle, Runtime};
 use witness::{Bucket, Cloud, FileShare, Place, Provider, Secret};
@@ -50,7 +50,7 @@ impl Kind {
     pub const CLUSTER: Guid = Guid([9; 16]);
 
     fn cloud(provider: Provider, program: &str) -> Option<Kind> {
-        let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+        let port = lab::services::free_ports(1);
         let folder = tempfile::tempdir().unwrap();
         let mut command = Command::new(lab::program_or_skip(program)?);
         match provider {
@@ -87,7 +87,7 @@ impl Kind {
             Kind::Share(share) => std::fs::remove_file(share.path().join(directory).join(name)).unwrap(),
             Kind::Cloud { bucket, .. } => {
                 let port = bucket.endpoint.split([':', '/']).nth(4).unwrap().parse().unwrap();
-                let said = ask(bucket.provider, port, "DELETE", &format!("{NAME}/{directory}/{name}"), "");
+                let said = ask(bucket.provider, port, "DELETE", &format!("{NAME}/{directory}/{name}"), "").unwrap();
                 assert!(said.starts_with("HTTP/1.1 20"), "{said}");
             }
         }
@@ -95,18 +95,14 @@ impl Kind {
 }
 
 fn make_bucket(provider: Provider, port: u16) {
-    let begun = Instant::now();
-    while TcpStream::connect(("127.0.0.1", port)).is_err() {
-        assert!(begun.elapsed() < DEADLINE, "the server does not listen");
-        std::thread::yield_now();
-    }
     let query = if provider == Provider::Azure { "restype=container" } else { "" };
-    let said = ask(provider, port, "PUT", NAME, query);
+    // A connection alone proves nothing: a child of another test may still hold the socket with which the port was probed.
+    let said = lab::wait::until("the server answers", DEADLINE, || ask(provider, port, "PUT", NAME, query).ok());
     assert!(said.starts_with("HTTP/1.1 20"), "{said}");
 }
 
 /// What no library of the product does: making buckets, and deleting.
-fn ask(provider: Provider, port: u16, method: &str, path: &str, query: &str) -> String {
+fn ask(provider: Provider, port: u16, method: &str, path: &str, query: &str) -> io::Result<String> {
     // Nobody looks at the signature.
     let scope = "Credential=key/20260101/us-east-1/s3/aws4_request, SignedHeaders=host, Signature=none";
     let mut head = format!("Authorization: AWS4-HMAC-SHA256 {scope}\r\n");
@@ -122,10 +118,10 @@ fn ask(provider: Provider, port: u16, method: &str, path: &str, query: &str) -> 
         let signature = BASE64_STANDARD.encode(ring::hmac::sign(&key, signed.as_bytes()));
         head = headers.replace('\n', "\r\n") + &format!("Authorization: SharedKey {ACCOUNT}:{signature}\r\n");
     }
-    let mut stream = TcpStream::connect(("127.0.0.1", port)).unwrap();
+    let mut stream = TcpStream::connect(("127.0.0.1", port))?;
     let rest = "Content-Length: 0\r\nConnection: close\r\n\r\n";
-    write!(stream, "{method} {root}/{path}?{query} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\n{head}{rest}").unwrap();
+    write!(stream, "{method} {root}/{path}?{query} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\n{head}{rest}")?;
     let mut said = String::new();
-    stream.read_to_string(&mut said).unwrap();
-    said
+    stream.read_to_string(&mut said)?;
+    Ok(said)
 }
