@@ -163,9 +163,12 @@ async fn a_flood_of_output_neither_blocks_nor_bloats_the_host() {
         let resident = memory.lines().find_map(|line| line.strip_prefix("RssAnon:")).unwrap();
         resident.trim().trim_end_matches(" kB").parse().unwrap()
     };
-    // Only the growth counts: what the host needs to start depends on the kernel. One that kept the flood would grow by all of it.
-    let (early_kb, late_kb) = (memory_kb_after(2_000_000), memory_kb_after(10_000_000));
-    assert!(late_kb < early_kb + 5_000, "from {early_kb} to {late_kb} kB");
+    // A host that kept the flood would grow by all of it, for ever. This one grows only while it loads the gates' programs, which
+    // happens in the background and takes as much memory as the kernel has type information.
+    eventually("the host grows by less than half of what it reads", || {
+        let before_kb = memory_kb_after(0);
+        memory_kb_after(10_000_000) < before_kb + 5_000
+    });
     assert_eq!(status(&host.report(2).await), "online");
     host.ask_stop(2, 1).await;
     assert_eq!(status(&host.report(2).await), "offline");
