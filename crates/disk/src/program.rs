@@ -160,11 +160,11 @@ fn let_go(machine: &Machine, paths: &[String], reserved: Reserved, folders: &[St
     for disk in paths.iter().filter_map(|name| machine.named(name)) {
         // A mount in a container outlives the unmount. It would write as soon as any later owner clears the reservation.
         let is_of_disk = |mount: &Mount| disk.devices().any(|device| mount.device() == Some(device));
-        if !is_free(&disk) && !machine.mounts().iter().any(is_of_disk) {
+        if !is_free(&disk)? && !machine.mounts().iter().any(is_of_disk) {
             unmount_in_containers(is_of_disk)
                 .map_err(|error| Stop::failed(format!("{} cannot be unmounted in a container: {error}", disk.name)))?;
         }
-        if !becomes_free(&disk) {
+        if !becomes_free(&disk)? {
             return Err(Stop(
                 Ended::InUse,
                 format!("{} is still in use on this node: {}", disk.name, holder(machine, &disk)),
@@ -178,23 +178,39 @@ fn let_go(machine: &Machine, paths: &[String], reserved: Reserved, folders: &[St
     Ok(())
 }
 
-fn is_free(disk: &Disk) -> bool {
-    // The kernel looks for a holder before it asks the driver, so after any other error there is none.
-    !Device::open(disk, Access::Exclusive).is_err_and(|error| Errno::from_io_error(&error) == Some(Errno::BUSY))
+fn is_free(disk: &Disk) -> Result<bool, Stop> {
+    let Err(error) = Device::open(disk, Access::Exclusive) else { return Ok(true) };
+    match Errno::from_io_error(&error) {
+        Some(Errno::BUSY) => Ok(false),
+        // These come from the driver, which the kernel asks only after it has found no holder.
+        Some(Errno::NXIO | Errno::NODEV | Errno::NOMEDIUM | Errno::IO) => Ok(true),
+        _ => Err(Stop::failed(format!("{} may still be in use, and cannot be opened to check: {error}", disk.name))),
+    }
 }
 
-fn becomes_free(disk: &Disk) -> bool {
+fn becomes_free(disk: &Disk) -> Result<bool, Stop> {
     let begun = Instant::now();
-    while !is_free(disk) {
+    while !is_free(disk)? {
         if begun.elapsed() > PARTING {
-            return false;
+            return Ok(false);
         }
         sleep(LOOK_AGAIN);
     }
-    true
+    Ok(true)
 }
 
 fn boot_now() -> BootTime {
     let now = clock_gettime(ClockId::Boottime);
     BootTime(now.tv_sec as u64 * 1_000_000_000 + now.tv_nsec as u64)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_disk_whose_device_file_is_missing_is_not_known_to_be_free() {
+        let disk = Disk { name: "quorate-no-such-disk".into(), ..Disk::default() };
+        assert!(is_free(&disk).is_err_and(|Stop(_, why)| why.contains("may still be in use")));
+    }
 }
