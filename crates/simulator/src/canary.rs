@@ -60,6 +60,10 @@ pub enum Canary {
     NeverAdvanceTheWitness,
     QuarantineTheSurvivor,
     ForgetLostLease,
+    CampaignFromAnyAddress,
+    GiveUpOnABusyWitness,
+    DropTheOldWitnessEarly,
+    OneThreadForAllWitnesses,
 }
 
 /// Every canary, with the rule that it breaks. `tests/simulation/rules.rs` has what breaks the others.
@@ -116,6 +120,10 @@ pub const CANARIES: &[(Canary, &str)] = &[
     (Canary::CampaignDuringACall, "a candidate does not wait for a slow witness (witness 12)"),
     (Canary::IgnoreWitnessLatency, "leases are too short for an election with a slow witness (witness 12)"),
     (Canary::NeverAdvanceTheWitness, "the witness's record stays behind the log (witness 8)"),
+    (Canary::CampaignFromAnyAddress, "a copy of a node campaigns from another address (witness 11)"),
+    (Canary::GiveUpOnABusyWitness, "a write that a bucket answers with 503 is not retried (witness 12)"),
+    (Canary::DropTheOldWitnessEarly, "a mistyped share or endpoint replaces the working witness (witness 10)"),
+    (Canary::OneThreadForAllWitnesses, "calls to a new witness wait behind a share that hangs (decisions 0015)"),
     (Canary::EndAnyLife, "a machine that was off and is on again counts as off (leases 23)"),
     (Canary::OneDecidesOtherwise, "one node decides otherwise than the others, and the cluster notices (policies 23)"),
 ];
@@ -160,7 +168,10 @@ impl Canary {
             | Canary::CountUnresponsiveVoters
             | Canary::CampaignDuringACall
             | Canary::QuarantineTheSurvivor
+            | Canary::GiveUpOnABusyWitness
             | Canary::IgnoreWitnessLatency => "witness_failover",
+            Canary::DropTheOldWitnessEarly | Canary::OneThreadForAllWitnesses => "witness_replaced",
+            Canary::CampaignFromAnyAddress => "copy_never_leads",
             Canary::ForgetLostLease => "recovery_wait",
             Canary::NeverAdvanceTheWitness => "witness_advances",
             Canary::IgnoreDependencies => "dependents",
@@ -213,36 +224,42 @@ impl Canary {
     }
 
     fn fit_witness(self, profile: &mut Profile) {
-        match self.witness_rules() {
-            BrokenWitness::None if self == Canary::TrustOwnMountPoint => {
+        match self {
+            Canary::TrustOwnMountPoint => {
                 profile.add(Rare::WitnessFailover);
                 profile.unmounted_share = true;
             }
-            BrokenWitness::None if self == Canary::QuarantineTheSurvivor => {
+            Canary::QuarantineTheSurvivor => {
                 profile.add(Rare::WitnessFailover);
-                profile.quick_quarantine = true;
+                profile.quarantine_after_one_crash = true;
             }
-            BrokenWitness::None if self != Canary::WitnessIgnoresConditions => {}
-            BrokenWitness::StalledVotersCount | BrokenWitness::UnresponsiveVotersCount => {
+            Canary::CampaignFromAnyAddress => {
                 profile.add(Rare::WitnessFailover);
+                profile.copied_node = true;
             }
-            BrokenWitness::CandidatesDoNotWait | BrokenWitness::LatencyIgnored => {
+            Canary::CountStalledVoters | Canary::CountUnresponsiveVoters => profile.add(Rare::WitnessFailover),
+            Canary::CampaignDuringACall | Canary::IgnoreWitnessLatency | Canary::GiveUpOnABusyWitness => {
                 profile.add(Rare::WitnessFailover);
                 profile.add(Rare::SlowWitness);
+                profile.busy_witness = self == Canary::GiveUpOnABusyWitness;
             }
-            BrokenWitness::NeverAdvanced => {
+            Canary::DropTheOldWitnessEarly | Canary::OneThreadForAllWitnesses => profile.add(Rare::HungShare),
+            Canary::NeverAdvanceTheWitness => {
                 profile.add(Rare::Witness);
                 profile.add(Rare::Quiet);
                 (profile.steady_witness, profile.hand_overs, profile.evictions) = (true, false, false);
             }
-            BrokenWitness::AnybodyHasSecondVotes => {
-                (profile.nodes, profile.faults, profile.witness) = (2, true, false);
-            }
-            BrokenWitness::AlwaysNeeded => {
+            Canary::AnybodyHasSecondVotes => (profile.nodes, profile.faults, profile.witness) = (2, true, false),
+            Canary::AlwaysTakeTheWitness => {
                 profile.add(Rare::Witness);
                 profile.add(Rare::Quiet);
             }
-            _ => (profile.nodes, profile.faults, profile.witness) = (2, true, true),
+            Canary::AnybodyGetsTheWitness
+            | Canary::AnybodyCountsTheWitness
+            | Canary::AnyLeaderGetsTheWitness
+            | Canary::CreateTheWitnessAgain
+            | Canary::WitnessIgnoresConditions => (profile.nodes, profile.faults, profile.witness) = (2, true, true),
+            _ => {}
         }
     }
 
@@ -309,6 +326,7 @@ impl Canary {
             Canary::CampaignDuringACall => BrokenWitness::CandidatesDoNotWait,
             Canary::IgnoreWitnessLatency => BrokenWitness::LatencyIgnored,
             Canary::NeverAdvanceTheWitness => BrokenWitness::NeverAdvanced,
+            Canary::DropTheOldWitnessEarly => BrokenWitness::DroppedEarly,
             _ => BrokenWitness::None,
         }
     }

@@ -152,6 +152,14 @@ impl Disk {
         self.log.is_first()
     }
 
+    /// What a clone of the machine finds on its disk.
+    pub(crate) fn load_copy(&self, cluster: Guid, voter: VoterId) -> Result<Stored, StorageError> {
+        let mut log = MemoryLog::new(cluster, voter);
+        log.restore(&self.log.image());
+        log.lose_mark();
+        log.load()
+    }
+
     /// What a new life of the service finds.
     pub(crate) fn load(&mut self) -> Result<Stored, StorageError> {
         let stored = self.log.load()?;

@@ -55,6 +55,8 @@ pub(crate) enum Event {
     DiskLoss,
     Witness(WitnessEvent),
     Forced(ForcedEvent),
+    /// The copy of a node starts, or takes a step.
+    NodeCopy,
     /// Some service is asked to become another program.
     HandOver,
     HandOverTrouble {
@@ -104,7 +106,7 @@ pub(crate) enum ForcedEvent {
 #[derive(Clone, Debug)]
 pub(crate) enum WitnessEvent {
     /// The administrator chooses one, or does without.
-    Choose,
+    SetUp,
     /// Its place is hard to reach for a while.
     Trouble,
     /// What a node wants arrives there.

@@ -111,7 +111,7 @@ pub(crate) enum Fact<'a> {
         until: u64,
     },
     /// A service starts whose previous life has lost its lease.
-    Recovers {
+    RestartedAfterLostLease {
         incarnation: Incarnation,
     },
     /// Everything has come to rest after the chaos.

@@ -65,6 +65,7 @@ impl World {
         if self.profile.witness_failover {
             let calm = (self.profile.chaos_ms + 1) * MS;
             self.tell(&Fact::LoneFault { node, kind, until: until.min(calm) });
+            self.quorum_witness.is_busy = self.profile.busy_witness;
         }
         match kind {
             Lasting::HungDisk => self.computer(node).disk.hangs_until = until,

@@ -6,8 +6,9 @@
 //!
 //! Start reading at [`run`], then `world` (the queue of events), `service` (how the node's core and the lease machine are
 //! driven), `host` (the resource hosts and the applications, which are the ground truth) and `invariants` (what must hold).
-//! `fault`, `lasting`, `networks`, `false_word`, `lost_disk`, `forced`, `administrator`, `configuration` and `operator` make the trouble, `rest`
-//! ends it, `witness` knows the true history, `quorum_witness` is the cluster's. What kinds of trouble a seed has is drawn in `profile`.
+//! `fault`, `lasting`, `networks`, `false_word`, `lost_disk`, `forced`, `node_copy`, `administrator`, `configuration` and `operator` make the
+//! trouble, `rest` ends it, `witness` knows the true history, `quorum_witness` is the cluster's.
+//! What kinds of trouble a seed has is drawn in `profile`.
 
 mod administrator;
 mod beats;
@@ -31,6 +32,7 @@ mod leading;
 mod lost_disk;
 mod network;
 mod networks;
+mod node_copy;
 mod operator;
 mod performing;
 mod power;
@@ -45,6 +47,7 @@ mod story;
 mod trace;
 mod wire;
 mod witness;
+mod witness_setup;
 mod world;
 
 pub use canary::{CANARIES, Canary};

@@ -58,7 +58,13 @@ pub(crate) struct Profile {
     /// One of two nodes fails in a lasting way, and nothing else goes wrong: the other one and the witness have to go on.
     pub witness_failover: bool,
     /// A node is quarantined after one unclean end.
-    pub quick_quarantine: bool,
+    pub quarantine_after_one_crash: bool,
+    /// The witness answers one write of each failover with 503.
+    pub busy_witness: bool,
+    /// A copy of a node runs for a while at another address.
+    pub copied_node: bool,
+    /// The administrator mistypes a new share, and later the old one hangs for good. Nothing else goes wrong.
+    pub hung_share: bool,
     /// Quorum is forced on one node, once.
     pub forced_quorum: bool,
     /// The nodes share two networks, and one of them is lost now and then.
@@ -94,6 +100,8 @@ pub enum Rare {
     SlowWitness,
     /// One of two nodes with a witness is off, frozen or half broken, and nothing else goes wrong.
     WitnessFailover,
+    /// The witness's share is replaced by a mistyped one, hangs, and is replaced again. Nothing else goes wrong.
+    HungShare,
     /// The nodes share two networks, and one of them is lost now and then.
     TwoNetworks,
     /// One node is left, and quorum is forced there; then the others are switched on again.
@@ -130,6 +138,7 @@ const RARE: &[(Rare, u64)] = &[
     (Rare::SlowWitness, 40),
     // Last: they take back what the others have added.
     (Rare::WitnessFailover, 10),
+    (Rare::HungShare, 2),
     (Rare::Quiet, 0),
 ];
 
@@ -142,7 +151,7 @@ impl Profile {
         for (rare, percent) in RARE {
             let is_harmless = matches!(rare, Rare::TwoNetworks | Rare::Witness);
             // Canaries choose their own nodes and faults.
-            let fits = *rare != Rare::WitnessFailover || conditions.canary == Canary::None;
+            let fits = !matches!(rare, Rare::WitnessFailover | Rare::HungShare) || conditions.canary == Canary::None;
             if apart.chance(*percent) && fits && (profile.faults || is_harmless) || conditions.always.contains(rare) {
                 profile.add(*rare);
             }
@@ -151,7 +160,9 @@ impl Profile {
             profile.witness_latency_ms = apart.pick(&[170, 300, 600, SLOWEST_WITNESS_MS]);
         }
         profile.unmounted_share = profile.witness_failover && apart.chance(10);
-        profile.quick_quarantine = profile.witness_failover && apart.chance(30);
+        profile.quarantine_after_one_crash = profile.witness_failover && apart.chance(30);
+        profile.busy_witness = profile.witness_failover && apart.chance(30);
+        profile.copied_node = profile.witness_failover && apart.chance(30);
         conditions.canary.fit_profile(&mut profile);
         profile
     }
@@ -176,10 +187,13 @@ impl Profile {
             }
             Rare::SlowWitness => self.witness_latency_ms = SLOWEST_WITNESS_MS,
             Rare::WitnessFailover => {
-                self.add(Rare::Quiet);
-                (self.nodes, self.witness, self.steady_witness) = (2, true, true);
+                self.use_steady_witness();
                 (self.faults, self.witness_failover) = (true, true);
-                (self.evictions, self.hand_overs, self.two_networks) = (false, false, false);
+            }
+            Rare::HungShare => {
+                self.use_steady_witness();
+                // Beats are for many nodes. When their delay is shortened, one of two nodes may be missed for a moment.
+                (self.hung_share, self.beats) = (true, false);
             }
             Rare::ForcedQuorum => {
                 (self.faults, self.forced_quorum) = (true, true);
@@ -190,6 +204,13 @@ impl Profile {
                 self.nodes = if self.nodes > 3 { 4 } else { 2 };
             }
         }
+    }
+
+    /// Two nodes and a witness, and no faults.
+    fn use_steady_witness(&mut self) {
+        self.add(Rare::Quiet);
+        (self.nodes, self.witness, self.steady_witness, self.hung_share) = (2, true, true, false);
+        (self.evictions, self.hand_overs, self.two_networks) = (false, false, false);
     }
 
     /// Short faults of all kinds, which overlap.
@@ -235,7 +256,10 @@ impl Profile {
             steady_witness: false,
             unmounted_share: false,
             witness_failover: false,
-            quick_quarantine: false,
+            quarantine_after_one_crash: false,
+            busy_witness: false,
+            copied_node: false,
+            hung_share: false,
             forced_quorum: false,
             two_networks: false,
             beats: false,

@@ -1,22 +1,20 @@
 //! The place of the cluster's witness: one record that every node can reach, unless the way there is broken. It gets lost, slow, out of
-//! reach, unmounted on one node, emptied and put back to an older copy, and a write that nobody heard of may have been done all the same.
+//! reach, busy, hung, unmounted on one node, emptied and put back to an older copy, and a write that nobody heard of may have been done all the same.
 
-use crate::administrator::dword;
 use crate::canary::Canary;
 use crate::clock::{MS, US};
-use crate::event::{Event, ServiceEvent, WitnessEvent};
+use crate::event::{Event, Life, ServiceEvent, WitnessEvent};
 use crate::fact::Fact;
 use crate::profile::Profile;
+use crate::witness_setup::Share;
 use crate::world::World;
-use cluster_state::command::{ClusterCommand, Command, PropertyChange, PropertyScope, ResourceCommand};
 use consensus::io::{Record, WitnessAnswer, WitnessCall, WitnessStep, WitnessVote};
-use model::{NodeId, ResourceId, Value, VoterId};
+use model::{NodeId, VoterId};
 use node::Input;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A call fails when it takes this much longer than usual.
 const TIMEOUT: u64 = 700 * MS;
-const NAME: &str = "Witness";
 
 /// What a directory holds: the latest version of each record.
 type Records = BTreeMap<VoterId, (u64, Record)>;
@@ -28,7 +26,13 @@ pub(crate) struct QuorumWitness {
     /// It has no trouble of its own.
     pub is_steady: bool,
     /// A record got its vote while a node that cannot see it was down. That node cannot go on with it.
-    pub is_one_sided: bool,
+    pub is_hidden_from_a_node: bool,
+    /// Its share will hang, and the administrator will choose another.
+    pub is_replaced: bool,
+    /// The witness whose share hangs, and the node whose call was the first to hang.
+    hung: Option<(VoterId, NodeId)>,
+    /// The next write of a version is answered with 503, which S3 asks its clients to retry.
+    pub is_busy: bool,
     ignores_conditions: bool,
     /// This node sees its own bare mount point instead.
     unmounted: Option<NodeId>,
@@ -46,6 +50,7 @@ impl QuorumWitness {
         QuorumWitness {
             latency_ms: profile.witness_latency_ms,
             is_steady: profile.steady_witness,
+            is_replaced: profile.hung_share,
             ignores_conditions: canary == Canary::WitnessIgnoresConditions,
             unmounted: profile.unmounted_share.then_some(NodeId(1)),
             ..QuorumWitness::default()
@@ -53,7 +58,7 @@ impl QuorumWitness {
     }
 
     /// As a share does it: a version is written once.
-    fn perform(&mut self, node: NodeId, call: WitnessCall) -> WitnessAnswer {
+    pub(crate) fn perform(&mut self, node: NodeId, call: WitnessCall) -> WitnessAnswer {
         let records = match self.unmounted == Some(node) {
             true => self.mount_points.entry(node).or_default(),
             false => &mut self.records,
@@ -102,7 +107,15 @@ impl QuorumWitness {
     }
 
     pub(crate) fn answers(&self, now: u64, witness: VoterId) -> bool {
-        now >= self.lost_until && self.remembers(witness)
+        now >= self.lost_until && self.remembers(witness) && self.hung.is_none_or(|(hung, _)| hung != witness)
+    }
+
+    pub(crate) fn has_hung(&self) -> bool {
+        self.hung.is_some()
+    }
+
+    fn take_busy(&mut self, call: WitnessCall) -> bool {
+        matches!(call.step, WitnessStep::Replace { .. }) && std::mem::take(&mut self.is_busy)
     }
 
     fn copy(&mut self) {
@@ -119,7 +132,7 @@ impl QuorumWitness {
     pub(crate) fn heal(&mut self) {
         (self.lost_until, self.slow_until) = (0, 0);
         self.cut_off.clear();
-        self.unmounted = None;
+        (self.unmounted, self.hung) = (None, None);
     }
 }
 
@@ -132,7 +145,7 @@ fn takes_free_vote(step: WitnessStep) -> bool {
 impl World {
     pub(crate) fn plan_witness(&mut self) {
         if self.profile.witness {
-            self.push(self.now + 500 * MS, Event::Witness(WitnessEvent::Choose));
+            self.push(self.now + 500 * MS, Event::Witness(WitnessEvent::SetUp));
         }
         if self.profile.witness && !self.profile.steady_witness {
             self.push(self.now + 3_000 * MS, Event::Witness(WitnessEvent::Trouble));
@@ -146,44 +159,75 @@ impl World {
             let (cluster, applied) = (state.config().cluster.instance, state.index());
             self.tell(&Fact::WitnessCreated { cluster, witness: call.witness, record, applied });
         }
+        self.send_witness_call(node, self.computers[&node].life(), call);
+    }
+
+    fn send_witness_call(&mut self, node: NodeId, life: Life, call: WitnessCall) {
         let slow = if self.now < self.quorum_witness.slow_until { 600 * MS } else { 0 };
         let at = self.now + self.random.between(200 * US, 20 * MS) + self.random.below(slow + 1);
         let latency = self.profile.witness_latency_ms * MS;
         let at = at + self.random.between(latency * 7 / 10, latency);
-        let (life, asked) = (self.computers[&node].life(), self.now);
-        self.push(at, Event::Witness(WitnessEvent::Asked { node, life, asked, call }));
+        self.push(at, Event::Witness(WitnessEvent::Asked { node, life, asked: self.now, call }));
     }
 
     pub(crate) fn handle_witness(&mut self, event: WitnessEvent) {
         match event {
-            WitnessEvent::Choose => self.choose_witness(),
+            WitnessEvent::SetUp => self.set_up_witness(),
             WitnessEvent::Trouble => self.trouble_witness(),
-            WitnessEvent::Asked { node, life, asked, call } => {
-                let is_lost = self.now < self.quorum_witness.lost_until || self.quorum_witness.cut_off.contains(&node);
-                // A record is created so seldom that the times of trouble would hardly ever meet it.
-                let may_fail =
-                    self.chaos && self.profile.has_random_faults() && matches!(call.step, WitnessStep::Create(_));
-                let is_lost = is_lost || may_fail && self.random.chance(10);
-                let answer = if is_lost { WitnessAnswer::NoAnswer } else { self.quorum_witness.perform(node, call) };
-                let answer = self.confirm_record(call, answer);
-                // Who becomes another program closes its links, and is missed for a moment.
-                let nobody_is_missed = !self.profile.faults && !self.profile.hand_overs;
-                if nobody_is_missed && takes_free_vote(call.step) && answer == WitnessAnswer::Written {
-                    self.tell(&Fact::WitnessTaken { node });
-                }
-                let back = self.now + self.random.between(100 * US, 5 * MS);
-                let timeout = asked + self.profile.witness_latency_ms * MS + TIMEOUT;
-                let is_late = back > timeout || self.chaos && !self.profile.steady_witness && self.random.chance(2);
-                let (at, answer) = match answer {
-                    WitnessAnswer::NoAnswer => (timeout, WitnessAnswer::NoAnswer),
-                    _ if is_late => (back.max(timeout), WitnessAnswer::NoAnswer),
-                    answer => (back, answer),
-                };
-                self.note(format!("the witness answers node {node}: {answer:?}"));
-                let input = Input::Witness { witness: call.witness, answer };
-                self.push(at, Event::Service { node, life, what: ServiceEvent::Input(input) });
+            WitnessEvent::Asked { node, call, .. } if self.call_hangs(node, call) => {
+                self.push(self.now + TIMEOUT, Event::Witness(event));
             }
+            WitnessEvent::Asked { node, life, call, .. } if self.quorum_witness.take_busy(call) => {
+                self.note(format!("the witness answers node {node} with 503"));
+                if self.canary == Canary::GiveUpOnABusyWitness {
+                    let input = Input::Witness { witness: call.witness, answer: WitnessAnswer::NoAnswer };
+                    self.push(self.now, Event::Service { node, life, what: ServiceEvent::Input(input) });
+                } else {
+                    self.send_witness_call(node, life, call);
+                }
+            }
+            WitnessEvent::Asked { node, life, asked, call } => self.answer_witness_call(node, life, asked, call),
         }
+    }
+
+    /// Where the witness is to be replaced, its share hangs from the first advance of the record on, like a hard NFS mount.
+    fn call_hangs(&mut self, node: NodeId, call: WitnessCall) -> bool {
+        let witness = &mut self.quorum_witness;
+        if witness.is_replaced && self.chaos && !witness.has_hung() && matches!(call.step, WitnessStep::Advance(_)) {
+            witness.hung = Some((call.witness, node));
+        }
+        let shares_thread = self.canary == Canary::OneThreadForAllWitnesses;
+        witness.hung.is_some_and(|(hung, caller)| {
+            hung.witness_place() == call.witness.witness_place() || shares_thread && caller == node
+        })
+    }
+
+    fn answer_witness_call(&mut self, node: NodeId, life: Life, asked: u64, call: WitnessCall) {
+        let place = call.witness.witness_place();
+        let is_lost = self.now < self.quorum_witness.lost_until
+            || self.quorum_witness.cut_off.contains(&node)
+            || self.chaos && place.is_some_and(|place| Share::Mistyped.holds(self.witness.state(), place));
+        // A record is created so seldom that the times of trouble would hardly ever meet it.
+        let may_fail = self.chaos && self.profile.has_random_faults() && matches!(call.step, WitnessStep::Create(_));
+        let is_lost = is_lost || may_fail && self.random.chance(10);
+        let answer = if is_lost { WitnessAnswer::NoAnswer } else { self.quorum_witness.perform(node, call) };
+        let answer = self.confirm_record(call, answer);
+        // Who becomes another program closes its links, and is missed for a moment.
+        let nobody_is_missed = !self.profile.faults && !self.profile.hand_overs;
+        if nobody_is_missed && takes_free_vote(call.step) && answer == WitnessAnswer::Written {
+            self.tell(&Fact::WitnessTaken { node });
+        }
+        let back = self.now + self.random.between(100 * US, 5 * MS);
+        let timeout = asked + self.profile.witness_latency_ms * MS + TIMEOUT;
+        let times_out = back > timeout || self.chaos && !self.profile.steady_witness && self.random.chance(2);
+        let (at, answer) = match answer {
+            WitnessAnswer::NoAnswer => (timeout, WitnessAnswer::NoAnswer),
+            _ if times_out => (back.max(timeout), WitnessAnswer::NoAnswer),
+            answer => (back, answer),
+        };
+        self.note(format!("the witness answers node {node}: {answer:?}"));
+        let input = Input::Witness { witness: call.witness, answer };
+        self.push(at, Event::Service { node, life, what: ServiceEvent::Input(input) });
     }
 
     /// As service::witness::confirm: a new record counts when every node that is up finds it.
@@ -193,48 +237,9 @@ impl World {
         let is_new = call.step == WitnessStep::Find && matches!(answer, WitnessAnswer::Found { .. });
         let sees = |node: &NodeId| self.quorum_witness.is_seen_by(*node, call.witness);
         let (live_see, all_see) = (live.all(sees), self.computers.keys().all(sees));
-        self.quorum_witness.is_one_sided |= is_new && live_see && !all_see;
+        self.quorum_witness.is_hidden_from_a_node |= is_new && live_see && !all_see;
         let is_confirmed = live_see || self.canary == Canary::TrustOwnMountPoint;
         if is_new && !is_confirmed { WitnessAnswer::NoAnswer } else { answer }
-    }
-
-    /// The administrator sets one up, and takes another one now and then.
-    fn choose_witness(&mut self) {
-        let state = self.witness.state().clone();
-        let (is_formed, is_set) = (state.is_formed(), state.config().cluster.witness.is_some());
-        let again = self.now + if is_set { self.random.between(300, 9_000) } else { 100 } * MS;
-        if !self.chaos {
-            return;
-        }
-        self.push(again, Event::Witness(WitnessEvent::Choose));
-        let group = state.config().cluster.cluster_group.map(|group| group.to_string());
-        let exists = state.resolve_resource(NAME).is_ok();
-        let client = self.clients.iter().position(crate::client::Client::idle);
-        let (Some(group), Some(client), true) = (group, client, is_formed) else { return };
-        let command = if is_set && self.profile.quick_quarantine && state.config().cluster.quarantine_threshold != 1 {
-            let changes = vec![dword("QuarantineThreshold", 1)];
-            Command::Cluster(ClusterCommand::SetProperties { scope: PropertyScope::Common, changes })
-        } else if is_set {
-            if self.profile.steady_witness || !self.random.chance(15) {
-                return;
-            }
-            Command::Cluster(ClusterCommand::SetWitness { resource: String::new() })
-        } else if exists {
-            Command::Cluster(ClusterCommand::SetWitness { resource: NAME.into() })
-        } else {
-            let path = PropertyChange { name: "SharePath".into(), value: Some(Value::Sz("/witness".into())) };
-            let (resource, scope) = (NAME.into(), PropertyScope::Private);
-            let set = Command::Resource(ResourceCommand::SetProperties { resource, scope, changes: vec![path] });
-            self.clients[client].plan.push_front(set);
-            Command::Resource(ResourceCommand::Create {
-                id: ResourceId(self.random.guid()),
-                group,
-                name: NAME.into(),
-                type_name: "File Share Witness".into(),
-                separate_monitor: false,
-            })
-        };
-        self.begin_command(client, command.into());
     }
 
     fn trouble_witness(&mut self) {

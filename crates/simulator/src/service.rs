@@ -161,7 +161,7 @@ impl World {
         let form = computer.founder.then_some(form);
         let lost_lease = std::mem::take(&mut computer.lost_lease);
         if lost_lease {
-            self.tell(&Fact::Recovers { incarnation });
+            self.tell(&Fact::RestartedAfterLostLease { incarnation });
         }
         let mut config = node_config(me, incarnation, life, form);
         config.lost_lease = lost_lease && self.canary != Canary::ForgetLostLease;

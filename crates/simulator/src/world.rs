@@ -10,6 +10,7 @@ use crate::forced::Forced;
 use crate::invariants::Invariants;
 use crate::network::{Channel, Network};
 use crate::networks::{Heard, Networks};
+use crate::node_copy::NodeCopy;
 use crate::operator::Operator;
 use crate::profile::Profile;
 use crate::quorum_witness::QuorumWitness;
@@ -67,6 +68,7 @@ pub struct World {
     pub(crate) witness: Witness,
     pub(crate) quorum_witness: QuorumWitness,
     pub(crate) forced: Forced,
+    pub(crate) node_copy: Option<NodeCopy>,
     invariants: Invariants,
     pub(crate) trace: Trace,
     pub(crate) form: Form,
@@ -110,6 +112,7 @@ impl World {
             witness: Witness::new(canary.policies(), profile.answers_kept()),
             quorum_witness: QuorumWitness::new(&profile, canary),
             forced: Forced::default(),
+            node_copy: None,
             invariants: Invariants::new(profile.answers_kept(), canary.caught_by()),
             trace: Trace::new(print),
             form,
@@ -158,6 +161,7 @@ impl World {
         self.plan_false_word();
         self.plan_witness();
         self.plan_forced_quorum();
+        self.plan_node_copy();
         self.push(self.now + AUDIT_PERIOD, Event::Audit);
         self.push(self.now + self.profile.chaos_ms * MS, Event::Calm);
     }
@@ -307,6 +311,7 @@ impl World {
             Event::Operator => self.operate(),
             Event::Witness(event) => self.handle_witness(event),
             Event::Forced(event) => self.handle_forced(event),
+            Event::NodeCopy => self.tick_node_copy(),
             Event::HandOver => self.begin_hand_over(),
             Event::HandOverTrouble { node, trouble } => self.trouble_hand_over(node, trouble),
             Event::Fault => self.make_trouble(),

@@ -26,4 +26,6 @@ pub enum BrokenWitness {
     NeverAdvanced,
     /// Leases stay as short as they are set, however slow it is (against witness 12).
     LatencyIgnored,
+    /// It loses its vote as soon as another is chosen, even if that one never answers (against witness 10).
+    DroppedEarly,
 }

@@ -100,9 +100,10 @@ impl Consensus {
             (None, true) => Some(Introduction::Silent),
             (None, false) => Some(Introduction::Asked),
         };
+        let is_dropped = self.extra.broken == BrokenWitness::DroppedEarly && self.extra.introduced.is_some();
         ExtraStatus {
             word: seat.filter(|_| self.leads()).map_or(Word::None, |seat| seat.word(term)),
-            is_silent: seat.is_some_and(|seat| seat.is_silent(tick)),
+            is_silent: seat.is_some_and(|seat| seat.is_silent(tick) || is_dropped),
             has_answered: seat.is_some_and(|seat| seat.found_at().is_some()),
             introduced: self.extra.introduced.as_ref().and_then(|seat| Some((seat.voter(), introduction(seat)?))),
         }

@@ -26,6 +26,7 @@ mod restarted_in_time;
 mod thresholds;
 mod witness_advances;
 mod witness_failover;
+mod witness_replaced;
 mod witness_rests;
 
 use crate::computer::Computer;
@@ -82,6 +83,7 @@ impl Invariants {
             Box::new(one_witness_record::OneWitnessRecord::default()),
             Box::new(witness_advances::WitnessAdvances::default()),
             Box::new(witness_failover::WitnessFailover::default()),
+            Box::new(witness_replaced::WitnessReplaced::default()),
             Box::new(witness_rests::WitnessRests::default()),
         ])
     }

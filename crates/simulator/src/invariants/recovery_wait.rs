@@ -22,7 +22,7 @@ impl Invariant for RecoveryWait {
 
     fn observe(&mut self, _: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
         match fact {
-            Fact::Recovers { incarnation } => {
+            Fact::RestartedAfterLostLease { incarnation } => {
                 self.recovering.insert(*incarnation);
                 Ok(())
             }

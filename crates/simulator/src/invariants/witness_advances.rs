@@ -40,11 +40,13 @@ impl Invariant for WitnessAdvances {
     }
 }
 
-/// Of the witness that votes, while all nodes are well.
+/// Of the witness that votes and answers, while all nodes are well.
 fn free_after(scene: &Scene<'_>) -> Option<u64> {
     let nodes: Vec<NodeId> = scene.state.config().nodes.keys().copied().collect();
     let service = scene.computers.get(nodes.first()?)?.service.as_ref().filter(|_| are_well(scene, &nodes))?;
-    let record = service.node.status().voters.voters.iter().find_map(|voter| scene.quorum_witness.record(*voter))?;
+    let mut voters = service.node.status().voters.voters.iter();
+    let witness = voters.find(|voter| scene.quorum_witness.answers(scene.now, **voter))?;
+    let record = scene.quorum_witness.record(*witness)?;
     match record.vote {
         WitnessVote::Free((_, index)) => Some(index),
         WitnessVote::Held(_) => None,

@@ -54,7 +54,7 @@ impl Invariant for WitnessFailover {
             Fact::LoneFault { node, kind, until } => {
                 let settled_ms = SETTLED_MS + 2 * scene.quorum_witness.latency_ms;
                 let is_settled = scene.now > self.settled_since + settled_ms * MS;
-                let is_shared = !scene.quorum_witness.is_one_sided;
+                let is_shared = !scene.quorum_witness.is_hidden_from_a_node;
                 self.failover = (is_settled && is_shared).then(|| Failover::new(scene, *node, *kind, *until));
                 Ok(())
             }

@@ -246,6 +246,26 @@ fn a_record_that_stays_behind_the_log_is_caught() {
 }
 
 #[test]
+fn a_copy_of_a_node_that_campaigns_is_caught() {
+    caught_within(simulator::run::CHAOS_MS, Canary::CampaignFromAnyAddress);
+}
+
+#[test]
+fn a_503_that_is_not_retried_is_caught() {
+    caught_within(simulator::run::CHAOS_MS, Canary::GiveUpOnABusyWitness);
+}
+
+#[test]
+fn a_mistyped_witness_that_replaces_the_working_one_is_caught() {
+    caught_within(2 * simulator::run::CHAOS_MS, Canary::DropTheOldWitnessEarly);
+}
+
+#[test]
+fn a_hung_share_that_delays_its_successor_is_caught() {
+    caught_within(2 * simulator::run::CHAOS_MS, Canary::OneThreadForAllWitnesses);
+}
+
+#[test]
 fn a_second_vote_that_anybody_has_is_caught() {
     caught(Canary::AnybodyHasSecondVotes);
 }

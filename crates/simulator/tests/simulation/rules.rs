@@ -18,7 +18,6 @@ const ELSEWHERE: &[(&str, u32, &str, &str)] = &[
     ("witness", 7, "crates/node/src/voters/tests.rs", "a_lost_vote_is_given_to_another_node_before"),
     ("witness", 7, "crates/node/src/voters/tests.rs", "the_extra_vote_goes_before"),
     ("witness", 9, "crates/consensus/tests/log/elections.rs", "a_leader_that_needs_its_second_vote_stays"),
-    ("witness", 11, "crates/consensus/tests/log/elections.rs", "a_node_at_another_address_does_not_lead"),
 ];
 
 const PAGES: [(&str, &str, usize); 2] =

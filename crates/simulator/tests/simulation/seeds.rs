@@ -71,6 +71,15 @@ fn one_node_and_the_witness_go_on_without_the_other() {
 }
 
 #[test]
+fn a_share_that_hangs_is_replaced() {
+    let chaos_ms = 2 * simulator::run::CHAOS_MS;
+    let conditions = Conditions { always: vec![Rare::HungShare], ..Conditions::new(chaos_ms, Canary::None) };
+    if let Some(failure) = run_seeds(0, 4, &conditions, threads()).failure {
+        panic!("{} --always hung-share", replay(chaos_ms, &failure));
+    }
+}
+
+#[test]
 fn a_seed_gives_the_same_run_again() {
     let run = || {
         let mut world = World::new(11, &Conditions::new(6_000, Canary::None), false);

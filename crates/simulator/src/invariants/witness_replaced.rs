@@ -1,0 +1,40 @@
+//! A cluster that has had a working witness is without one only while the administrator replaces it. A mistyped share does not
+//! remove the witness, and a share that hangs does not delay its successor.
+
+use super::Invariant;
+use crate::clock::MS;
+use crate::fact::{Fact, Scene};
+
+/// The administrator needs up to 9 s to notice, and then sends three commands.
+const LIMIT_MS: u64 = 15_000;
+/// A new witness gets its vote after so many calls.
+const CALLS: u64 = 10;
+
+#[derive(Default)]
+pub(super) struct WitnessReplaced {
+    /// When a witness that answers last had a vote.
+    worked_at: Option<u64>,
+}
+
+impl Invariant for WitnessReplaced {
+    fn name(&self) -> &'static str {
+        "witness_replaced"
+    }
+
+    fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
+        if !matches!(fact, Fact::Audit) || !scene.quorum_witness.is_replaced {
+            return Ok(());
+        }
+        let services = scene.computers.values().filter_map(|computer| computer.service.as_ref());
+        let mut voters = services.flat_map(|service| &service.node.status().voters.voters);
+        if voters.any(|voter| scene.quorum_witness.answers(scene.now, *voter)) {
+            self.worked_at = Some(scene.now);
+        }
+        match self.worked_at.map(|at| (scene.now - at) / MS) {
+            Some(ms) if ms > LIMIT_MS + CALLS * scene.quorum_witness.latency_ms => {
+                Err(format!("no witness that answers has had a vote for {ms} ms"))
+            }
+            _ => Ok(()),
+        }
+    }
+}
