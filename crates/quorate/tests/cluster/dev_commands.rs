@@ -296,11 +296,10 @@ impl Drop for Service {
 fn a_node_is_added_carries_a_group_and_is_evicted() {
     let dir = tempfile::tempdir().unwrap();
     let dev = DevRun::start(dir.path(), &["--no-demo"]);
-    let port = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
     let place = dir.path().join("node4");
     let path = |name: &str| place.join(name).to_str().unwrap().to_owned();
     std::fs::create_dir_all(place.join("state")).unwrap();
-    let address = format!("127.0.0.1:{port}");
+    let address = lab::services::free_address().to_string();
     let (settings, state, socket) = (path("node.toml"), path("state"), path("quorate.sock"));
     let line = ["node", "add", "n4", "--address", &address, "--settings", &settings];
     let added = dev.json(&[&line[..], &["--state-dir", &state, "--socket", &socket]].concat());
