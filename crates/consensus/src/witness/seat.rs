@@ -323,6 +323,7 @@ impl Seat {
         self.is_spare = now.caught_up >= now.quorum;
         let lacks = now.present < now.quorum || self.broken == BrokenWitness::AlwaysNeeded;
         self.gives_back &= !lacks || self.under_way.is_some();
+        let is_first_lack = lacks && self.lacking_since.is_none();
         self.lacking_since = self.lacking_since.filter(|_| lacks).or(lacks.then_some(now.tick));
         let heartbeats = std::mem::take(&mut self.heartbeats);
         if self.holds(now.term) {
@@ -336,9 +337,11 @@ impl Seat {
             // Of another node, which can lead with it.
             return None;
         }
-        if self.lacking_since.is_some_and(|since| now.tick < since + KEPT_TICKS) {
+        // The engine may check its quorum before the next heartbeat, so the first answer does not wait for one.
+        let is_due = is_first_lack || !heartbeats.is_empty();
+        if is_due && self.lacking_since.is_some_and(|since| now.tick < since + KEPT_TICKS) {
             // It promises nothing: no read and no lease rests on it.
-            words.extend(heartbeats.first().map(|_| self.heard(now.term, Bytes::new())));
+            words.push(self.heard(now.term, Bytes::new()));
         }
         let Some((version, record)) = self.known else { return Some(WitnessStep::Read) };
         if self.gives_back {

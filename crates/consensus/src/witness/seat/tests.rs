@@ -63,6 +63,16 @@ fn a_leader_that_lacks_nobody_writes_nothing() {
 }
 
 #[test]
+fn a_leader_that_loses_its_majority_stays_without_waiting_for_a_heartbeat() {
+    let mut bench = Bench::new();
+    bench.act(2);
+    let alone = Moment { role: StateRole::Leader, ..follower(2, 0) };
+    let mut kinds = || bench.seat.act(&alone).0.iter().map(|word| word.get_msg_type()).collect::<Vec<_>>();
+    assert_eq!(kinds(), [MessageType::MsgHeartbeatResponse]);
+    assert_eq!(kinds(), [], "the engine is told once");
+}
+
+#[test]
 fn the_record_advances_while_there_are_changes() {
     let mut bench = Bench::new();
     bench.act(2);
