@@ -154,10 +154,10 @@ impl World {
             Wish::AddResource => self.add_resource(client),
             // A machine that goes for good may have one of two votes then.
             Wish::Votes if self.profile.evictions || self.profile.lost_disks => self.write_counter(client),
-            // A node that was left behind has to meet the one that goes on.
             // A random change may make the new witness's resource unfit, for example with a dependency.
             _ if self.profile.hung_share => self.write_counter(client),
             Wish::Shutdown | Wish::Votes if self.profile.steady_witness => self.write_counter(client),
+            // A node that was left behind has to meet the one that goes on.
             Wish::Shutdown if self.forced.cares(self.now) => self.write_counter(client),
             wish => {
                 let state = self.witness.state().clone();
