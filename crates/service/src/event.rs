@@ -2,11 +2,11 @@
 
 use crate::hand_over::Asked;
 use crate::peers::Resolved;
-use crate::split_brain::SplitBrain;
 use crate::stop::StopRequest;
 use address::Interfaces;
 use cluster_state::command::LogCommand;
 use model::{BootTime, NodeId, Released, Request, VersionRange};
+use node::split_brain::SplitBrain;
 use node::{Answer, Input};
 use resource_types::Start;
 use std::sync::mpsc;

@@ -12,7 +12,7 @@ use crate::proof::{Proofs, Proved};
 use crate::recency::Recency;
 use crate::released::{Heard, Verifier};
 use crate::speaking::Speaking;
-use crate::split_brain::{Lives, SplitBrain};
+use crate::split_brain::Lives;
 use bytes::Bytes;
 use consensus::Beat;
 use membership::input::{ConsensusView, Input, MembersView};
@@ -20,6 +20,7 @@ use membership::message::Message;
 use membership::output::{Output, Over};
 use membership::{Config, Machine};
 use model::{BootTime, Guid, Incarnation, NodeId};
+use node::split_brain::SplitBrain;
 use peer_proto::datagram::{Datagram, decode_datagram, encode_datagram};
 use resource_host::launch::LeaseSender;
 use rustix::event::{EventfdFlags, PollFd, PollFlags, Timespec, eventfd, poll};
@@ -425,7 +426,7 @@ impl Thread {
             && self.machine.contacts().contains_key(&from)
             && self.lives.has_two(from, heartbeat)
         {
-            self.events.send(Event::SplitBrain(SplitBrain::TwoLives(from)));
+            self.events.send(Event::SplitBrain(SplitBrain::TwoIncarnations(from)));
         }
         self.speaking.hears(from, way, alone);
         // The log believes no node that may be another one, whatever the functional level.

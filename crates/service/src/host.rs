@@ -5,7 +5,6 @@ use crate::descriptions::Descriptions;
 use crate::disk::spawn;
 use crate::event::{Event, Events};
 use crate::heartbeat::Heartbeats;
-use crate::older_host;
 use crate::peers::Peers;
 use crate::resource_log::ResourceLogs;
 use bytes::Bytes;
@@ -165,7 +164,7 @@ impl Host {
     ) -> Result<Host> {
         let RunningHost { pid, protocol, socket, lease, peers, unread } = running;
         let mut host = Host::unconnected(settings, peers, events, runtime);
-        (host.protocol, host.is_older) = (Arc::new(AtomicU32::new(protocol)), older_host::is_older(pid));
+        (host.protocol, host.is_older) = (Arc::new(AtomicU32::new(protocol)), is_first_release(pid));
         host.connect(HostProcess::Inherited(pid), pid, socket, lease, unread, heartbeats)?;
         Ok(host)
     }
@@ -322,7 +321,7 @@ impl Host {
         self.say(match command {
             HostCommand::Start(mut spec) => {
                 if self.is_older {
-                    older_host::adapt(&mut spec);
+                    node::older_host::adapt(&mut spec);
                 }
                 ToHost::Start(start_to_wire(&spec))
             }
@@ -540,4 +539,10 @@ fn log(log: &wire::Log, logs: &ResourceLogs) {
         }
         (Err(_), _) => tracing::info!(from = "resource host", "{}", log.line),
     }
+}
+
+/// Whether the host with this process ID runs a program that knows only the first functional level.
+fn is_first_release(pid: u32) -> bool {
+    let versions = resource_host::versions::ask(std::path::Path::new(&format!("/proc/{pid}/exe")));
+    versions.is_ok_and(|versions| versions.levels.highest < model::Version::SECOND)
 }

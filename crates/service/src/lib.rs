@@ -47,7 +47,6 @@ mod machines;
 mod metrics;
 mod names;
 mod notify;
-mod older_host;
 mod other_addresses;
 mod path_size;
 mod peers;

@@ -1,25 +1,15 @@
-//! Two machines that each take themselves for the same thing: two lives of one node, or two clusters that were forced out of one. Neither side can
-//! know which is meant to stay, so each raises a health fault. It stays until an administrator removes it.
+//! Detects two copies of a node from their heartbeats, and reports a split brain as a health fault.
 
-use crate::api::node_name;
 use crate::event_loop::EventLoop;
 use cluster_state::command::{ClusterCommand, Command};
 use membership::message::Heartbeat;
-use model::health::HealthFault;
-use model::{Guid, Incarnation, NodeId};
+use model::{Incarnation, NodeId};
+use node::split_brain::SplitBrain;
 use node::{Input, Now};
 use std::collections::BTreeMap;
 
 /// So often two lives have to speak in turn. A few heartbeats of a life that has ended may still be on their way.
 const TURNS: u32 = 8;
-
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum SplitBrain {
-    /// Two lives of the node send heartbeats at the same time.
-    TwoLives(NodeId),
-    /// The machine at the node's address is in another cluster, which was forced out of these.
-    OtherCluster { node: NodeId, forced_from: Vec<Guid> },
-}
 
 /// The two latest lives of each node, from their heartbeats.
 #[derive(Default)]
@@ -53,30 +43,8 @@ impl Lives {
 
 impl EventLoop {
     pub(crate) fn report_split_brain(&mut self, now: Now, seen: SplitBrain) {
-        let state = self.node.state();
-        let (id, description) = match seen {
-            SplitBrain::TwoLives(node) => {
-                let node = node_name(state, node);
-                let description = format!(
-                    "Two machines run as {node}, and its groups may run twice. Stop the copy, and reset it: quorate node reset --force"
-                );
-                (format!("copy of {node}"), description)
-            }
-            SplitBrain::OtherCluster { node, forced_from }
-                if forced_from.iter().any(|old| state.has_left_behind(*old)) =>
-            {
-                let node = node_name(state, node);
-                let description = format!(
-                    "Quorum was also forced on the side of {node}: another cluster runs the same groups there. On the side that is to go: \
-                     quorate cluster shutdown --force"
-                );
-                (format!("other cluster at {node}"), description)
-            }
-            SplitBrain::OtherCluster { .. } => return,
-        };
-        if state.health_faults().iter().all(|fault| fault.id != id) {
-            tracing::error!("{description}");
-            let fault = HealthFault { id, description, provider: "quorate".into(), ..HealthFault::default() };
+        if let Some(fault) = seen.health_fault(self.node.state()) {
+            tracing::error!("{}", fault.description);
             self.node.handle(now, Input::Proposal(Command::Cluster(ClusterCommand::AddHealthFault(fault)).into()));
         }
     }

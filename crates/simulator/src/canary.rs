@@ -64,6 +64,8 @@ pub enum Canary {
     GiveUpOnABusyWitness,
     DropTheOldWitnessEarly,
     OneThreadForAllWitnesses,
+    IgnoreOtherCluster,
+    IgnoreOlderHost,
 }
 
 /// Every canary, with the rule that it breaks. `tests/simulation/rules.rs` has what breaks the others.
@@ -124,6 +126,11 @@ pub const CANARIES: &[(Canary, &str)] = &[
     (Canary::GiveUpOnABusyWitness, "a write that a bucket answers with 503 is not retried (witness 12)"),
     (Canary::DropTheOldWitnessEarly, "a mistyped share or endpoint replaces the working witness (witness 10)"),
     (Canary::OneThreadForAllWitnesses, "calls to a new witness wait behind a share that hangs (decisions 0015)"),
+    (Canary::IgnoreOtherCluster, "two clusters that were forced out of one meet without a word (policies 14)"),
+    (
+        Canary::IgnoreOlderHost,
+        "an older resource host refuses a witness without saying what to restart (decisions 0017)",
+    ),
     (Canary::EndAnyLife, "a machine that was off and is on again counts as off (leases 23)"),
     (Canary::OneDecidesOtherwise, "one node decides otherwise than the others, and the cluster notices (policies 23)"),
 ];
@@ -172,6 +179,8 @@ impl Canary {
             | Canary::IgnoreWitnessLatency => "witness_failover",
             Canary::DropTheOldWitnessEarly | Canary::OneThreadForAllWitnesses => "witness_replaced",
             Canary::CampaignFromAnyAddress => "copy_never_leads",
+            Canary::IgnoreOtherCluster => "split_brain_reported",
+            Canary::IgnoreOlderHost => "older_host_says_restart",
             Canary::ForgetLostLease => "recovery_wait",
             Canary::NeverAdvanceTheWitness => "witness_advances",
             Canary::IgnoreDependencies => "dependents",
@@ -244,6 +253,7 @@ impl Canary {
                 profile.busy_witness = self == Canary::GiveUpOnABusyWitness;
             }
             Canary::DropTheOldWitnessEarly | Canary::OneThreadForAllWitnesses => profile.add(Rare::HungShare),
+            Canary::IgnoreOlderHost => profile.add(Rare::OlderHosts),
             Canary::NeverAdvanceTheWitness => {
                 profile.add(Rare::Witness);
                 profile.add(Rare::Quiet);
@@ -267,6 +277,7 @@ impl Canary {
         let rare = match self {
             Canary::AcknowledgeLowerTerms => Some(Rare::StalledLoops),
             Canary::BelieveAnyLastWord => Some(Rare::FalseWords),
+            Canary::IgnoreOtherCluster => Some(Rare::ForcedTwice),
             Canary::ForgetDistance => Some(Rare::Sites),
             Canary::StayOnOneNetwork => Some(Rare::TwoNetworks),
             _ => None,

@@ -100,6 +100,8 @@ pub(crate) enum ForcedEvent {
     SwitchOn { node: NodeId },
     /// It calls the one that goes on without it.
     Call { node: NodeId, life: Life },
+    /// The survivor connects to a second cluster that was forced out of the same one.
+    MeetOtherCluster,
 }
 
 /// About the cluster's witness.

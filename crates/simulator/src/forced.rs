@@ -5,6 +5,7 @@
 use crate::canary::Canary;
 use crate::clock::MS;
 use crate::event::{Event, ForcedEvent, Life};
+use crate::forced_twice::OtherCluster;
 use crate::network::{Channel, Way};
 use crate::world::World;
 use cluster_state::{ForcedQuorum, State};
@@ -28,6 +29,7 @@ pub(crate) struct Forced {
     left: BTreeSet<NodeId>,
     /// Until then nothing else goes wrong.
     cares_until: u64,
+    pub other_cluster: Option<OtherCluster>,
 }
 
 impl Forced {
@@ -67,6 +69,7 @@ impl World {
                 self.plan_start(node, MS);
             }
             ForcedEvent::Call { node, life } => self.call_survivor(node, life),
+            ForcedEvent::MeetOtherCluster => self.meet_other_cluster(),
         }
     }
 
@@ -101,7 +104,7 @@ impl World {
             self.computer(*node).wanted = false;
             self.lose_power(*node);
         }
-        let instance = self.random.guid();
+        let (origin, instance) = (self.form.instance, self.random.guid());
         if self.operator.idle() && self.force_quorum(survivor, instance) {
             self.forced.survivor = Some(survivor);
             self.forced.left = nodes.iter().copied().filter(|node| *node != survivor).collect();
@@ -110,6 +113,9 @@ impl World {
             for node in nodes.into_iter().filter(|node| *node != survivor) {
                 let at = self.now + self.random.between(1_500, 6_000) * MS;
                 self.push(at, Event::Forced(ForcedEvent::SwitchOn { node }));
+            }
+            if self.profile.forced_twice {
+                self.force_other_side(survivor, origin);
             }
             return;
         }

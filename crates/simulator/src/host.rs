@@ -262,10 +262,11 @@ impl World {
 
     fn begin_process(&mut self, node: NodeId, number: HostNumber, spec: &resource_types::Start) {
         let boot = self.computers[&node].boot(self.now);
+        let is_refused = self.refuses_type(spec);
         let Some(host) = self.host(node, number) else { return };
         host.starts += 1;
         let (resource, attempt) = (spec.resource, spec.attempt);
-        let holds = host.holds(boot) && host.phase == Phase::Serving;
+        let holds = host.holds(boot) && host.phase == Phase::Serving && !is_refused;
         let process = holds.then_some(Process { stage: Stage::Starting, ended: None, hangs: false, plan: 0 });
         let (group, epoch, order) = (spec.group, spec.epoch, host.starts);
         host.records.insert(resource, Record { process, ..Record::new(group, epoch, attempt, order) });

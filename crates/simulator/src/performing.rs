@@ -73,9 +73,10 @@ impl Shell for Performing<'_> {
         }
     }
 
-    fn order_host(&mut self, command: HostCommand) {
+    fn order_host(&mut self, mut command: HostCommand) {
         let node = self.node;
-        if let HostCommand::Start(spec) = &command {
+        if let HostCommand::Start(spec) = &mut command {
+            self.world.adapt_to_host(spec);
             let boot = self.world.computers[&node].boot(self.world.now);
             let Some(service) = self.world.service(node) else { return };
             let (applied, grant) = (service.node.state().index(), service.grant);

@@ -67,6 +67,10 @@ pub(crate) struct Profile {
     pub hung_share: bool,
     /// Quorum is forced on one node, once.
     pub forced_quorum: bool,
+    /// Quorum is forced on the other side too, and the two clusters meet.
+    pub forced_twice: bool,
+    /// The resource hosts are of the first release until the faults end.
+    pub older_hosts: bool,
     /// The nodes share two networks, and one of them is lost now and then.
     pub two_networks: bool,
     /// Heartbeats of the log are datagrams, and voters bring the renewals to the leader, as in clusters of more than seven nodes.
@@ -106,6 +110,10 @@ pub enum Rare {
     TwoNetworks,
     /// One node is left, and quorum is forced there; then the others are switched on again.
     ForcedQuorum,
+    /// Quorum is forced on both sides of a partition, and the two clusters meet.
+    ForcedTwice,
+    /// A witness is set up while the resource hosts are of the first release. Nothing else goes wrong.
+    OlderHosts,
     /// Heartbeats of the log are datagrams, as in clusters of more than seven nodes.
     Beats,
     /// Event loops stand still for a while, and the heartbeats go on.
@@ -163,6 +171,10 @@ impl Profile {
         profile.quarantine_after_one_crash = profile.witness_failover && apart.chance(30);
         profile.busy_witness = profile.witness_failover && apart.chance(30);
         profile.copied_node = profile.witness_failover && apart.chance(30);
+        // Scenarios that run only on request.
+        for rare in conditions.always.iter().filter(|rare| RARE.iter().all(|(drawn, _)| drawn != *rare)) {
+            profile.add(*rare);
+        }
         conditions.canary.fit_profile(&mut profile);
         profile
     }
@@ -198,6 +210,14 @@ impl Profile {
             Rare::ForcedQuorum => {
                 (self.faults, self.forced_quorum) = (true, true);
                 self.nodes = self.nodes.max(2);
+            }
+            Rare::ForcedTwice => {
+                self.add(Rare::ForcedQuorum);
+                self.forced_twice = true;
+            }
+            Rare::OlderHosts => {
+                self.use_steady_witness();
+                self.older_hosts = true;
             }
             Rare::Witness => {
                 self.witness = true;
@@ -261,6 +281,8 @@ impl Profile {
             copied_node: false,
             hung_share: false,
             forced_quorum: false,
+            forced_twice: false,
+            older_hosts: false,
             two_networks: false,
             beats: false,
             stalled_loops: false,

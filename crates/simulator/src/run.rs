@@ -101,6 +101,8 @@ impl Counts {
         self.refused_starts += other.refused_starts;
         self.hand_overs += other.hand_overs;
         self.forced += other.forced;
+        self.split_brains += other.split_brains;
+        self.unknown_types += other.unknown_types;
         self.starts += other.starts;
         self.moves += other.moves;
         self.removals += other.removals;

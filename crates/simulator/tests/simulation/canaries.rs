@@ -266,6 +266,16 @@ fn a_hung_share_that_delays_its_successor_is_caught() {
 }
 
 #[test]
+fn an_unreported_split_brain_is_caught() {
+    caught_within(simulator::run::CHAOS_MS, Canary::IgnoreOtherCluster);
+}
+
+#[test]
+fn an_older_host_that_refuses_without_advice_is_caught() {
+    caught(Canary::IgnoreOlderHost);
+}
+
+#[test]
 fn a_second_vote_that_anybody_has_is_caught() {
     caught(Canary::AnybodyHasSecondVotes);
 }

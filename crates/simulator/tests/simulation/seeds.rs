@@ -1,7 +1,8 @@
 //! A fixed set of seeds, short enough for every run of the tests. More of them: `cargo run --release -p simulator -- --seeds 1000`.
 
+use clap::ValueEnum;
 use simulator::run::{Conditions, Failure, run_seeds};
-use simulator::{Canary, Rare, World};
+use simulator::{Canary, Counts, Rare, World};
 
 /// Simulated milliseconds with faults.
 pub const CHAOS_MS: u64 = 12_000;
@@ -11,13 +12,23 @@ pub fn threads() -> usize {
     std::thread::available_parallelism().map_or(2, usize::from)
 }
 
-fn replay(chaos_ms: u64, failure: &Failure) -> String {
-    let Failure { seed, violation, last_lines } = failure;
-    let lines = last_lines.join("\n");
-    format!(
-        "{lines}\n\nseed {seed} breaks {}: {}\nreplay: cargo run --release -p simulator -- --seed {seed} --chaos-ms {chaos_ms}",
-        violation.invariant, violation.what
-    )
+/// Runs the first `seeds` seeds, each with the `always` conditions. A failure prints the command that replays it.
+fn run(seeds: u64, chaos_ms: u64, always: &[Rare]) -> Counts {
+    let conditions = Conditions { always: always.to_vec(), ..Conditions::new(chaos_ms, Canary::None) };
+    let summary = run_seeds(0, seeds, &conditions, threads());
+    if let Some(failure) = summary.failure {
+        let Failure { seed, violation, last_lines } = *failure;
+        let names = always.iter().filter_map(ValueEnum::to_possible_value);
+        let always: String = names.map(|name| format!(" --always {}", name.get_name())).collect();
+        panic!(
+            "{}\n\nseed {seed} breaks {}: {}\nreplay: cargo run --release -p simulator -- --seed {seed} --chaos-ms {chaos_ms}{always}",
+            last_lines.join("\n"),
+            violation.invariant,
+            violation.what
+        );
+    }
+    assert_eq!(summary.runs, seeds);
+    summary.counts
 }
 
 #[test]
@@ -32,12 +43,7 @@ fn nor_in_three_hundred_seeds() {
 }
 
 fn check_seeds(seeds: u64) {
-    let summary = run_seeds(0, seeds, &Conditions::new(CHAOS_MS, Canary::None), threads());
-    if let Some(failure) = &summary.failure {
-        panic!("{}", replay(CHAOS_MS, failure));
-    }
-    let counts = summary.counts;
-    assert_eq!(summary.runs, seeds);
+    let counts = run(seeds, CHAOS_MS, &[]);
     // A set of seeds in which nothing happens would prove nothing.
     assert!(counts.faults > 10 * seeds && counts.starts > 10 * seeds, "{counts:?}");
     assert!(counts.refused_starts > seeds / 60, "{counts:?}");
@@ -48,35 +54,32 @@ fn check_seeds(seeds: u64) {
 /// One of two networks, and the witness.
 #[test]
 fn nothing_comes_of_the_loss_of_what_is_not_needed() {
-    let mut conditions = Conditions::new(CHAOS_MS, Canary::None);
-    conditions.always = vec![Rare::Quiet, Rare::TwoNetworks, Rare::Witness];
-    let summary = run_seeds(0, QUIET_SEEDS, &conditions, threads());
-    if let Some(failure) = &summary.failure {
-        panic!("{} --always quiet,two-networks,witness", replay(CHAOS_MS, failure));
-    }
-    assert!(summary.counts.faults > QUIET_SEEDS, "{:?}", summary.counts);
+    let counts = run(QUIET_SEEDS, CHAOS_MS, &[Rare::Quiet, Rare::TwoNetworks, Rare::Witness]);
+    assert!(counts.faults > QUIET_SEEDS, "{counts:?}");
 }
 
 /// The runs are long enough for the record to advance, too.
 #[test]
 fn one_node_and_the_witness_go_on_without_the_other() {
-    let chaos_ms = 2 * simulator::run::CHAOS_MS;
-    let mut conditions = Conditions::new(chaos_ms, Canary::None);
-    conditions.always = vec![Rare::WitnessFailover];
-    let summary = run_seeds(0, QUIET_SEEDS, &conditions, threads());
-    if let Some(failure) = &summary.failure {
-        panic!("{} --always witness-failover", replay(chaos_ms, failure));
-    }
-    assert!(summary.counts.removals > QUIET_SEEDS, "{:?}", summary.counts);
+    let counts = run(QUIET_SEEDS, 2 * simulator::run::CHAOS_MS, &[Rare::WitnessFailover]);
+    assert!(counts.removals > QUIET_SEEDS, "{counts:?}");
 }
 
 #[test]
 fn a_share_that_hangs_is_replaced() {
-    let chaos_ms = 2 * simulator::run::CHAOS_MS;
-    let conditions = Conditions { always: vec![Rare::HungShare], ..Conditions::new(chaos_ms, Canary::None) };
-    if let Some(failure) = run_seeds(0, 4, &conditions, threads()).failure {
-        panic!("{} --always hung-share", replay(chaos_ms, &failure));
-    }
+    run(4, 2 * simulator::run::CHAOS_MS, &[Rare::HungShare]);
+}
+
+#[test]
+fn two_forced_clusters_that_meet_raise_a_health_fault() {
+    let counts = run(6, simulator::run::CHAOS_MS, &[Rare::ForcedTwice]);
+    assert!(counts.split_brains > 0, "{counts:?}");
+}
+
+#[test]
+fn an_older_host_says_what_to_restart() {
+    let counts = run(4, CHAOS_MS, &[Rare::OlderHosts]);
+    assert!(counts.unknown_types > 0, "{counts:?}");
 }
 
 #[test]

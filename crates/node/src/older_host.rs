@@ -1,22 +1,16 @@
-//! A resource host of an earlier release, which a hand-over has left to this service. It does not know the types and properties that came since, and would run
-//! an application without the user or the limits that it is to have. So it is told a type that it does not know either: the start fails, and
-//! says why.
+//! Adapts start requests for a resource host of an earlier release, which keeps running after a hand-over.
+//!
+//! Such a host does not know newer types and properties, and would run an application without its configured user or
+//! limits. It is given a type name that it does not know either, so the start fails with a message that says what to
+//! restart.
 
 use model::property::Access;
 use model::{Version, property};
-use resource_host::versions;
 use resource_types::ocf::AgentName;
 use resource_types::{Start, private_properties};
-use std::path::Path;
 
-/// Whether the program that a host runs is one that knows the first functional level alone.
-pub(crate) fn is_older(pid: u32) -> bool {
-    let asked = versions::ask(Path::new(&format!("/proc/{pid}/exe")));
-    asked.is_ok_and(|versions| versions.levels.highest < Version::SECOND)
-}
-
-/// The start as an older host is told it. What only the cluster sets has no effect there.
-pub(crate) fn adapt(start: &mut Start) {
+/// Makes the start fail if it needs a newer host. Properties that only the cluster sets have no effect on a host.
+pub fn adapt(start: &mut Start) {
     let came_later = |(name, value): &(String, _)| {
         let row = property::find(private_properties(&start.type_name), name);
         row.filter(|row| row.access == Access::ReadWrite)
