@@ -1,5 +1,5 @@
 # shellcheck shell=dash
-# shellcheck source=packaging/storage-guest/cluster.sh
+# shellcheck source=system-tests/storage-guest/cluster.sh
 # The part of `measure` that runs in the guest.
 . /cluster.sh
 

@@ -5,7 +5,7 @@
 
 use cluster_state::State;
 use cluster_state::command::{Entry, Form, LogCommand, NewNode};
-use configuration::{difference, export, wanted};
+use config_file::{difference, export, wanted};
 use libfuzzer_sys::fuzz_target;
 use model::{ClusterTime, GroupId, Guid, Hive, NodeId, ResourceId, WallTime, saved_text};
 use std::sync::LazyLock;

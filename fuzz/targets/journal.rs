@@ -10,7 +10,7 @@ use libfuzzer_sys::fuzz_target;
 use model::{Guid, NodeId, VoterId};
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
-use storage::{DiskLog, LogStore};
+use raft_log::{DiskLog, LogStore};
 
 const CLUSTER: Guid = Guid([7; 16]);
 const VOTER: VoterId = VoterId { node: NodeId(1), storage: 1 };
@@ -53,9 +53,9 @@ fn used(bytes: &[u8]) -> usize {
     bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 65).min(bytes.len())
 }
 
-type Opened = (storage::DiskLogWriter, storage::DiskSnapshots, consensus::io::Stored);
+type Opened = (raft_log::DiskLogWriter, raft_log::DiskSnapshots, consensus::io::Stored);
 
-fn open() -> Result<Opened, storage::StorageError> {
+fn open() -> Result<Opened, raft_log::StorageError> {
     DiskLog::open(&DIRECTORY, CLUSTER, VOTER)?.load()
 }
 

@@ -13,8 +13,8 @@ const HEADERS: [u8; 42] = {
 };
 
 fuzz_target!(|data: &[u8]| {
-    address::says_something(data);
+    ip_address::says_something(data);
     let number = data.get(4..8).and_then(|number| number.try_into().ok()).map_or(0, u32::from_be_bytes);
-    address::is_dhcp_answer(data, number);
-    address::is_dhcp_answer(&[&HEADERS, data].concat(), number);
+    ip_address::is_dhcp_answer(data, number);
+    ip_address::is_dhcp_answer(&[&HEADERS, data].concat(), number);
 });

@@ -3,7 +3,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use volume::Answers;
+use shared_volume::Answers;
 
 fuzz_target!(|data: &[u8]| {
     let Some((cut, said)) = data.split_first() else { return };

@@ -6,7 +6,7 @@ use crate::sys::*;
 use crate::system_service::{ServiceHandle, number, open, wait};
 use crate::{handle, text};
 use model::{Win32Code, fold};
-use units::{Activity, Service, Systemd};
+use systemd::{Activity, Service, Systemd};
 
 const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 const NOT_ACTIVE: Fail = Fail(Win32Code::ERROR_SERVICE_NOT_ACTIVE);

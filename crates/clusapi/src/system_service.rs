@@ -12,7 +12,7 @@ use model::Win32Code;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::io::Errno;
 use rustix::process::{Pid, PidfdFlags, Signal, pidfd_open, pidfd_send_signal};
-use units::{DropIn, Lifetime, Service, Systemd, UnitError, environment};
+use systemd::{DropIn, Lifetime, Service, Systemd, UnitError, environment};
 
 /// The drop-ins of these functions. They go with the boot, because what runs under the name of a cluster does too.
 const ENVIRONMENT: &str = "quorate-network-name";

@@ -1,7 +1,7 @@
 //! What a resource is told of itself, and how it speaks to the cluster.
 
-use resource_contract::callbacks::{Callbacks, ResourceStatusEx};
-use resource_contract::{Handle, exit, level};
+use resource_abi::callbacks::{Callbacks, ResourceStatusEx};
+use resource_abi::{Handle, exit, level};
 use std::fmt;
 use std::ptr::{null_mut, without_provenance_mut};
 use std::sync::OnceLock;

@@ -3,9 +3,9 @@
 use crate::context::CALLBACKS;
 use crate::instance::{Change, Instance};
 use crate::{Context, Resource};
-use resource_contract::callbacks::Callbacks;
-use resource_contract::tables::{self, FunctionsV2, Head};
-use resource_contract::{Handle, Text, Truth, VERSION_2};
+use resource_abi::callbacks::Callbacks;
+use resource_abi::tables::{self, FunctionsV2, Head};
+use resource_abi::{Handle, Text, Truth, VERSION_2};
 use std::collections::BTreeMap;
 use std::ffi::{CStr, c_char, c_void};
 use std::ops::RangeInclusive;

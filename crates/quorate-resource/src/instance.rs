@@ -1,7 +1,7 @@
 //! One resource and the thread that brings it online or offline.
 
 use crate::{Context, Error, Level, Pending, Resource};
-use resource_contract::state;
+use resource_abi::state;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};

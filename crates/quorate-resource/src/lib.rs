@@ -50,7 +50,7 @@ pub use context::{Context, Error, Level, Pending};
 pub use exported::{Table, set_environment, start_up, table};
 /// For [`export!`].
 #[doc(hidden)]
-pub use resource_contract as contract;
+pub use resource_abi as contract;
 
 /// One resource of the type. Each call comes on a thread of its own choosing; none overlaps another, but `terminate` and the callbacks of other
 /// threads of yours.

@@ -1,7 +1,7 @@
 //! What resource libraries and their host agree on (`resource-contract`) is what the metadata of Windows says, of which the headers are made.
 
 use clusapi::sys;
-use resource_contract::{STARTUP, STARTUP_EX, callbacks, exit, level, state, tables};
+use resource_abi::{STARTUP, STARTUP_EX, callbacks, exit, level, state, tables};
 use std::ffi::CStr;
 use std::mem::offset_of;
 

@@ -55,7 +55,7 @@ fn shell_words(line: &str) -> Vec<String> {
 }
 
 fn recorded_next_commands() -> Vec<String> {
-    let cases = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../cluster-state/cases");
+    let cases = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../core/cluster-state/cases");
     let folders = std::fs::read_dir(cases).unwrap().map(|entry| entry.unwrap().path()).filter(|path| path.is_dir());
     let files = folders.flat_map(|folder| std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()));
     let texts = files.map(|file| std::fs::read_to_string(file).unwrap()).collect::<Vec<_>>();

@@ -12,7 +12,7 @@ use crate::shell;
 use crate::text_file;
 use crate::view::{ChangeView, ConfigurationView};
 use client::{Change, Command, Refusal, Reply, Win32Code};
-use configuration::{Position, Step, Teller, Told, difference, steps, undone, wanted};
+use config_file::{Position, Step, Teller, Told, difference, steps, undone, wanted};
 use model::{Guid, Hive, NodeId, fold};
 use proto::command::types::{ResourceCommand, Transaction};
 use resource_types::ocf::AgentName;
@@ -23,12 +23,12 @@ use std::path::{Path, PathBuf};
 const ATTEMPTS: usize = 5;
 
 pub(super) fn print_schema(output: &Output) -> Result<(), Failure> {
-    output.text(&serde_json::to_string_pretty(&configuration::schema()).expect("a schema is a plain object"));
+    output.text(&serde_json::to_string_pretty(&config_file::schema()).expect("a schema is a plain object"));
     Ok(())
 }
 
 pub(super) async fn export(session: &Session<'_>, arguments: Export) -> Result<(), Failure> {
-    let exported = configuration::export(&session.client.configuration().await?, &arguments.names)?;
+    let exported = config_file::export(&session.client.configuration().await?, &arguments.names)?;
     match arguments.file {
         Some(file) => {
             let written = cluster::write(&file, exported.to_yaml().as_bytes());

@@ -14,7 +14,7 @@ use std::path::Path;
 pub(super) fn run_here(command: &Command, output: &Output) -> Option<Result<(), Failure>> {
     match command {
         Command::ResourceType(Arguments::List { agents: true }) => {
-            let views: Vec<AgentView> = agents::installed().into_iter().map(AgentView::from).collect();
+            let views: Vec<AgentView> = ocf::installed().into_iter().map(AgentView::from).collect();
             output.answer(&views, |page| render::agent_list(page, &views));
             Some(Ok(()))
         }

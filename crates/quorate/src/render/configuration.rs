@@ -104,7 +104,7 @@ fn titled(object: &ChangedObjectView) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use configuration::{Shown, Told, ToldValue};
+    use config_file::{Shown, Told, ToldValue};
 
     fn told() -> Vec<Told> {
         let shown = |text: &str| Some(Shown { text: text.into(), json: text.into() });

@@ -2,8 +2,8 @@
 
 use super::{Act, Contract, Expected, Step, step};
 use crate::failure::Failure;
-use agents::{Definition, Unreadable, check_allowed, read};
 use model::Win32Code;
+use ocf::{Definition, Unreadable, check_allowed, read};
 use resource_types::ocf::{
     ActionVariables, AgentName, NOT_RUNNING, SUCCESS, action_variables, agent_variables, in_words, parameter_variables,
     runs, version_file,

@@ -1,4 +1,4 @@
-//! The life of a Generic Script (`crates/resource-types/src/types/generic_script.rs`).
+//! The life of a Generic Script (`crates/resources/resource-types/src/types/generic_script.rs`).
 
 use super::{Act, Contract, Expected, Step, step};
 use crate::failure::Failure;

@@ -1,7 +1,7 @@
 //! `apply`, `diff`, `revert` and `history`.
 
 use client::{AccountNames, Change, Fate};
-use configuration::{Shown, Told, ToldValue};
+use config_file::{Shown, Told, ToldValue};
 use jiff::Timestamp;
 use model::Win32Code;
 use serde::Serialize;

@@ -137,8 +137,8 @@ pub(crate) struct AgentView {
     pub(crate) refused: Option<String>,
 }
 
-impl From<agents::Listed> for AgentView {
-    fn from(listed: agents::Listed) -> AgentView {
+impl From<ocf::Listed> for AgentView {
+    fn from(listed: ocf::Listed) -> AgentView {
         AgentView { name: listed.agent.to_string(), meaning: listed.meaning, refused: listed.refused }
     }
 }

@@ -1,8 +1,8 @@
 //! OCF agents as resource types: with an agent of the tests' own, which needs no package (`ocf/keeper`).
 
 use crate::support::{DEADLINE, DevRun, kill, quorate, stderr, stdout, wait_until};
-use agents::{Action, Definition};
 use lab::write_script;
+use ocf::{Action, Definition};
 use resource_types::ocf::AgentName;
 use rustix::process::Signal;
 use std::fs;
@@ -172,7 +172,7 @@ fn every_installed_agent_of_resource_agents_is_refused_or_classified() {
         let promote = Action { name: "promote".into(), timeout: None, interval: None, depth: 0 };
         let actions = promotes.then_some(promote).into_iter().collect();
         let definition = Definition { meaning: String::new(), parameters: Vec::new(), actions };
-        assert!(agent.is_classified() || agents::check_allowed(&agent, &definition).is_err(), "{agent}");
+        assert!(agent.is_classified() || ocf::check_allowed(&agent, &definition).is_err(), "{agent}");
     }
 }
 

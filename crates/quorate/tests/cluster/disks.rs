@@ -1,4 +1,4 @@
-//! Disks as their user meets them, on a machine that has none to share. With real ones: packaging/test-disks.
+//! Disks as their user meets them, on a machine that has none to share. With real ones: system-tests/disks.
 
 use crate::support::found;
 

@@ -1,4 +1,4 @@
-//! What DRBD and the resource type ask the cluster, on a machine without DRBD. With it: packaging/test-replication.
+//! What DRBD and the resource type ask the cluster, on a machine without DRBD. With it: system-tests/drbd.
 
 use crate::support::{found, stderr};
 

@@ -1,4 +1,4 @@
-//! Virtual machines that move while they run. In the place of QEMU is `lab qemu`, which counts and speaks its protocol; `packaging/test-machines` has the
+//! Virtual machines that move while they run. In the place of QEMU is `lab qemu`, which counts and speaks its protocol; `system-tests/migration` has the
 //! real one.
 
 use crate::support::{DEADLINE, DevRun, Lease, kill, run, stderr, wait_until};

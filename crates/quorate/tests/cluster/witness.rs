@@ -1,7 +1,7 @@
 //! Two nodes and a directory on a share: any one of the three may be lost.
 
 #[allow(dead_code, reason = "the places are tried elsewhere")]
-#[path = "../../../witness/tests/places/kinds.rs"]
+#[path = "../../../daemon/witness/tests/places/kinds.rs"]
 mod kinds;
 use crate::support::{DEADLINE, Services, found_with_short_lease, wait_until};
 use lab::quorate::witness_is_free;

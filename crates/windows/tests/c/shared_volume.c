@@ -1,4 +1,4 @@
-/* The functions that need a real shared volume. packaging/test-volumes runs this in the emulated machine.
+/* The functions that need a real shared volume. system-tests/volumes runs this in the emulated machine.
  * Arguments: a disk that is online in Available Storage, and the folder that it gets as a shared volume. */
 #include "words.h"
 #include <fcntl.h>

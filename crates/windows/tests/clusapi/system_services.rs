@@ -1,4 +1,4 @@
-//! Services of the system: those of a systemd that this test serves (`units::stand_in`), with real processes.
+//! Services of the system: those of a systemd that this test serves (`systemd::stand_in`), with real processes.
 
 use crate::fixture::*;
 use crate::services::wait_until;
@@ -6,7 +6,7 @@ use std::path::Path;
 use std::ptr::null_mut;
 use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU32, Ordering};
-use units::stand_in::{CANNOT_STOP, StandIn};
+use systemd::stand_in::{CANNOT_STOP, StandIn};
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::Win32::System::Services::{CloseServiceHandle, SC_HANDLE};

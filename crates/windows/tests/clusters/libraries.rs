@@ -9,7 +9,7 @@ use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::time::Duration;
-use units::stand_in::StandIn;
+use systemd::stand_in::StandIn;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::HSTRING;
 

@@ -12,11 +12,11 @@ const ELSEWHERE: [(&str, &str); 7] = [
     ("README.md", "crates/quorate/tests/cluster/readme.rs"),
     // Made of the definitions themselves.
     ("docs/commands.md", "crates/quorate/src/args/tests.rs"),
-    ("docs/properties.md", "crates/tidy/tests/repository/properties.rs"),
-    ("docs/disks.md", "packaging/test-disks"),
-    ("docs/replication.md", "packaging/test-replication"),
-    ("docs/two-machines.md", "packaging/test-guide"),
-    ("docs/volumes.md", "packaging/test-volumes"),
+    ("docs/properties.md", "crates/testing/tidy/tests/repository/properties.rs"),
+    ("docs/disks.md", "system-tests/disks"),
+    ("docs/replication.md", "system-tests/drbd"),
+    ("docs/two-machines.md", "system-tests/guide"),
+    ("docs/volumes.md", "system-tests/volumes"),
 ];
 
 /// What a page needs: before its examples, or before what its text names.

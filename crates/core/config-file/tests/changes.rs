@@ -1,0 +1,358 @@
+//! Files against the state machine itself: what is applied is there, comes back from an export, and can be taken back.
+
+use api::command::{Command, GroupCommand, PropertyChange, PropertyScope, Transaction};
+use api::history::Change;
+use cluster_state::State;
+use config_file::{Teller, difference, export, steps, undone, wanted};
+use model::{Guid, Hive, NodeId, Refusal, Value};
+use proptest::prelude::*;
+use state_fixture::{apply, done, joined};
+use std::fmt::Write;
+
+struct Cluster {
+    state: State,
+    ids: u64,
+}
+
+impl Cluster {
+    fn new() -> Cluster {
+        Cluster { state: joined(3), ids: 0 }
+    }
+
+    /// Answers how many steps it took.
+    fn apply(&mut self, text: &str, prune: bool) -> Result<usize, String> {
+        let present = self.state.hive().clone();
+        let file = wanted(&present, text, prune, &mut new_ids(&mut self.ids)).map_err(|problem| problem.to_string())?;
+        self.reach(&file.hive).map_err(|refusal| refusal.message)
+    }
+
+    /// All or nothing, and then everything is as it was wanted.
+    fn reach(&mut self, target: &Hive) -> Result<usize, Refusal> {
+        let before = self.state.hive().clone();
+        let found = steps(&before, target, NodeId(1), &mut new_ids(&mut self.ids));
+        let count = found.len();
+        if count > 0 {
+            let steps = found.into_iter().map(|step| step.command).collect();
+            let outcome = apply(&mut self.state, Command::Transaction(Transaction { steps, seen: None }));
+            if let Some(Err(refusal)) = outcome.reply {
+                assert_eq!(self.state.hive(), &before, "a refusal changes nothing: {refusal}");
+                return Err(refusal);
+            }
+        }
+        let left = difference(self.state.hive(), target);
+        let told = Teller::new(target).tell(&left);
+        assert!(told.is_empty(), "not as it was wanted: {told:#?}");
+        Ok(count)
+    }
+
+    #[track_caller]
+    fn done(&mut self, text: &str, prune: bool) {
+        if let Err(why) = self.apply(text, prune) {
+            panic!("{why}:\n{text}");
+        }
+    }
+
+    fn export(&self) -> String {
+        export(self.state.hive(), &[]).expect("a cluster has a configuration").to_yaml()
+    }
+
+    fn changes(&self) -> Vec<Change> {
+        self.state.history().changes().iter().map(|change| (**change).clone()).collect()
+    }
+
+    fn revert(&mut self, number: u64) -> Result<usize, Refusal> {
+        let target = undone(self.state.hive(), &self.changes(), number, &mut new_ids(&mut self.ids))?;
+        self.reach(&target)
+    }
+}
+
+fn new_ids(last: &mut u64) -> impl FnMut() -> Guid + '_ {
+    move || {
+        *last += 1;
+        let mut bytes = [0; 16];
+        bytes[8..].copy_from_slice(&last.to_be_bytes());
+        Guid(bytes)
+    }
+}
+
+const FILE: &str = r#"
+apiVersion: quorate/v1
+faultDomains:
+  Rome: {type: site, nodes: [n1, n2]}
+  Rack 1: {type: rack, parent: Rome, nodes: n3}
+groups:
+  DB:
+    type: GenericApplication
+    preferredOwners: [n2, n1]
+    properties: {Priority: 3000, AutoFailbackType: allow, PreferredSite: Rome}
+    resources:
+      disk: {type: Generic Application, properties: {CommandLine: /bin/true}}
+      base:
+        type: generic application
+        dependsOn: [disk]
+        possibleOwners: [n1, n2]
+        properties: {commandline: "/bin/base --port 1", RestartDelay: "700", LooksAlivePollInterval: 0xFF}
+  Web:
+    dependsOn: DB
+    resources:
+      page: {type: Generic Application, dependsOn: [[a, b]], properties: {CommandLine: /bin/page}}
+      a: {type: Generic Application, properties: {CommandLine: /bin/a}}
+      b: {type: Generic Application, properties: {CommandLine: /bin/b}}
+groupSets:
+  early: {groups: [DB], properties: {StartupDelay: 5}}
+affinityRules:
+  apart: {type: different-node, groups: [DB, Web]}
+"#;
+
+#[test]
+fn a_file_is_applied_once_and_comes_back_from_an_export() {
+    let mut cluster = Cluster::new();
+    cluster.done(FILE, false);
+    assert_eq!(cluster.apply(FILE, false), Ok(0));
+    let exported = cluster.export();
+    assert_eq!(cluster.apply(&exported, true), Ok(0), "{exported}");
+    let mut other = Cluster::new();
+    other.done(&exported, true);
+    assert_eq!(other.export(), exported);
+    for expected in ["Rack 1:\n", "  page:\n", "- [a, b]\n", "AutoFailbackType: 1  # allow\n", "enabled: true\n"] {
+        assert!(exported.contains(expected), "{expected:?} is missing in\n{exported}");
+    }
+    assert!(!exported.contains("Cluster Group") && !exported.contains("0000-"), "{exported}");
+}
+
+#[test]
+fn one_group_can_be_copied_alone() {
+    let mut cluster = Cluster::new();
+    cluster.done(FILE, false);
+    let web = export(cluster.state.hive(), &["web".into()]).expect("there is one").to_yaml();
+    assert!(web.contains("Web:") && !web.contains("DB:") && !web.contains("scope"), "{web}");
+    let mut other = Cluster::new();
+    assert!(other.apply(&web, false).is_err_and(|why| why.contains("there is no group \"DB\"")));
+    other.done(&web.replace("- DB", ""), false);
+    let refused = |name: &str| export(cluster.state.hive(), &[name.into()]).map(drop).expect_err(name);
+    assert_eq!(refused("page").next, "quorate export Web");
+    assert_eq!(refused("Wep").next, "quorate export Web");
+    assert!(refused("Cluster Group").message.contains("of the cluster itself"));
+}
+
+#[test]
+fn pruning_takes_what_the_file_does_not_have_of_its_own_scope() {
+    let mut cluster = Cluster::new();
+    cluster.done(FILE, false);
+    let web = "apiVersion: quorate/v1\ngroups: {Web: {resources: {a: {type: Generic Application}}}}\n";
+    // Nothing is said of the rest, so it stays.
+    assert_eq!(cluster.apply(web, false), Ok(0));
+    cluster.done(web, true);
+    let exported = cluster.export();
+    assert!(exported.contains("      base:\n") && exported.contains("      a:\n"), "{exported}");
+    assert!(!exported.contains("page:") && !exported.contains("/bin/a"), "{exported}");
+    cluster.done(&format!("scope: cluster\n{web}"), true);
+    assert!(!cluster.export().contains("DB"), "{}", cluster.export());
+}
+
+#[test]
+fn a_resource_goes_to_the_group_in_which_the_file_has_it() {
+    let mut cluster = Cluster::new();
+    cluster.done(FILE, false);
+    let text = "apiVersion: quorate/v1\ngroups:\n  Web: {resources: {base: {dependsOn: [a]}}}\n  Spare: {resources: {page: }}\n";
+    assert!(cluster.apply(text, false).is_err_and(|why| why.contains("group")), "page needs what stays behind");
+    cluster.done(&text.replace("{page: }", "{page: {dependsOn: }}"), false);
+    let exported = cluster.export();
+    let (web, spare) = (exported.find("\n  Web:").expect("Web"), exported.find("\n  Spare:").expect("Spare"));
+    let place = |name: &str| exported.find(name).expect("it is there");
+    assert!(place("      base:") > web && place("      page:") > spare, "{exported}");
+}
+
+#[test]
+fn what_was_built_on_a_change_is_named_when_it_is_taken_back() {
+    let mut cluster = Cluster::new();
+    let groups = |text: &str| format!("apiVersion: quorate/v1\ngroups: {text}\n");
+    cluster.done(&groups("{Web: }"), false);
+    cluster.done(&groups("{Web: {properties: {Priority: 1000}}}"), false);
+    cluster.done(&groups("{Web: {properties: {Priority: 3000, Description: x}}, DB: {dependsOn: Web}}"), false);
+    let refusal = cluster.revert(2).expect_err("it was changed again");
+    assert!(refusal.message.contains("Priority") && refusal.next == "quorate revert 3", "{refusal:?}");
+    let refusal = cluster.revert(1).expect_err("a group depends on it");
+    assert_eq!(refusal.next, "quorate revert 3", "{refusal:?}");
+    for number in [3, 2, 1] {
+        cluster.revert(number).unwrap_or_else(|refusal| panic!("{number}: {refusal:?}"));
+    }
+    assert!(!cluster.export().contains("Web"), "{}", cluster.export());
+    // The last of these took the group away: taking that back makes it again.
+    cluster.revert(6).expect("nothing was built on it");
+    assert!(cluster.export().contains("Web:"));
+    assert!(cluster.revert(100).expect_err("not there").message.contains("from 1 to 7"));
+}
+
+/// Such a change is not shown, so a user could not be told to take it back first.
+#[test]
+fn a_property_that_is_set_to_its_default_is_no_change_to_build_on() {
+    let mut cluster = Cluster::new();
+    cluster.done("apiVersion: quorate/v1\ngroups: {Web: }\n", false);
+    let priority = |value| {
+        let changes = vec![PropertyChange { name: "Priority".into(), value: Some(Value::Dword(value)) }];
+        Command::Group(GroupCommand::SetProperties { group: "Web".into(), scope: PropertyScope::Common, changes })
+    };
+    done(&mut cluster.state, priority(2_000));
+    let set = cluster.changes().pop().expect("it is recorded");
+    assert_eq!(set.number, 2);
+    assert!(Teller::new(cluster.state.hive()).tell(&set.objects).is_empty());
+    done(&mut cluster.state, priority(3_000));
+    assert_eq!(cluster.revert(1).expect_err("it was changed").next, "quorate revert 3");
+    cluster.revert(3).expect("nothing was built on it");
+    cluster.revert(1).expect("the rest is as it was");
+    assert!(!cluster.export().contains("Web"));
+}
+
+#[test]
+fn changes_are_told_in_the_order_of_names() {
+    let mut cluster = Cluster::new();
+    let names = ["e", "b", "d", "a", "c"]
+        .map(|name| format!("{name}: {{resources: {{r{name}: {{type: Generic Application}}}}}}"));
+    cluster.done(&format!("apiVersion: quorate/v1\ngroups: {{{}}}\n", names.join(", ")), false);
+    let made = cluster.changes().pop().expect("it is recorded");
+    let told = Teller::new(cluster.state.hive()).tell(&made.objects);
+    let told: Vec<&str> = told.iter().map(|told| told.name.as_str()).collect();
+    assert_eq!(told, ["a", "b", "c", "d", "e", "ra", "rb", "rc", "rd", "re"]);
+}
+
+/// Objects by numbers; a file names them so that what cannot be changed follows from the name.
+#[derive(Clone, Debug)]
+struct Plan {
+    groups: Vec<Option<Group>>,
+    /// The group of each resource, and those before it on which it depends.
+    resources: Vec<(Option<usize>, u8, bool)>,
+    /// The set of each group.
+    sets: Vec<Option<usize>>,
+    has_order: bool,
+    is_global: bool,
+    rules: Vec<Option<(usize, u8, bool)>>,
+    /// Of each node.
+    domains: Vec<Option<usize>>,
+}
+
+#[derive(Clone, Debug)]
+struct Group {
+    priority: Option<u32>,
+    description: String,
+    /// Groups before it.
+    after: u8,
+}
+
+const GROUPS: usize = 3;
+const RULES: [&str; 4] = ["same-fault-domain", "same-node", "different-fault-domain", "different-node"];
+
+fn plan() -> impl Strategy<Value = Plan> {
+    let group = (prop::option::of(0_u32..4999), "[a-z:# ]{0,4}", any::<u8>())
+        .prop_map(|(priority, description, after)| Group { priority, description, after });
+    (
+        prop::collection::vec(prop::option::weighted(0.8, group), GROUPS),
+        prop::collection::vec((prop::option::weighted(0.8, 0..GROUPS), any::<u8>(), any::<bool>()), 4),
+        prop::collection::vec(prop::option::of(0..2_usize), GROUPS),
+        (any::<bool>(), any::<bool>()),
+        prop::collection::vec(prop::option::of((0..RULES.len(), any::<u8>(), any::<bool>())), 2),
+        prop::collection::vec(prop::option::of(0..2_usize), 3),
+    )
+        .prop_map(|(groups, resources, sets, (has_order, is_global), rules, domains)| Plan {
+            groups,
+            resources,
+            sets,
+            has_order,
+            is_global,
+            rules,
+            domains,
+        })
+}
+
+impl Plan {
+    fn text(&self) -> String {
+        let mut text = String::from("apiVersion: quorate/v1\nscope: cluster\nfaultDomains:\n");
+        let list = |names: Vec<String>| names.join(", ");
+        for (domain, facts) in ["type: site", "type: rack, parent: D0"].iter().enumerate() {
+            let nodes = (0..3).filter(|node| self.domains[*node] == Some(domain));
+            let _ = writeln!(
+                text,
+                "  D{domain}: {{{facts}, nodes: [{}]}}",
+                list(nodes.map(|node| format!("n{}", node + 1)).collect())
+            );
+        }
+        text.push_str("groups:\n");
+        for (number, group) in self.groups.iter().enumerate() {
+            let Some(group) = group else { continue };
+            let before = (0..number).filter(|other| group.after >> other & 1 == 1 && self.groups[*other].is_some());
+            let _ = writeln!(
+                text,
+                "  G{number}:\n    dependsOn: [{}]",
+                list(before.map(|other| format!("G{other}")).collect())
+            );
+            let priority = group.priority.map(|priority| format!("Priority: {priority}, ")).unwrap_or_default();
+            let _ =
+                writeln!(text, "    properties: {{{priority}Description: {:?}}}\n    resources:", group.description);
+            for (resource, (home, after, is_choice)) in self.resources.iter().enumerate() {
+                if *home != Some(number) {
+                    continue;
+                }
+                let before = (0..resource).filter(|other| after >> other & 1 == 1 && self.resources[*other].0 == *home);
+                let before = list(before.map(|other| format!("R{other}")).collect());
+                let before = if *is_choice && !before.is_empty() { format!("[{before}]") } else { before };
+                let _ = writeln!(text, "      R{resource}: {{type: Generic Application, dependsOn: [{before}]}}");
+            }
+        }
+        text.push_str("groupSets:\n");
+        let members = |set: usize| -> Vec<String> {
+            let is_in = |group: &usize| self.sets[*group] == Some(set) && self.groups[*group].is_some();
+            (0..GROUPS).filter(is_in).map(|group| format!("G{group}")).collect()
+        };
+        let order = if self.has_order && !members(0).is_empty() && !members(1).is_empty() { "S0" } else { "" };
+        for (set, depends_on) in ["", order].iter().enumerate() {
+            let global = u8::from(self.is_global && set == 0);
+            let groups = list(members(set));
+            let _ = writeln!(
+                text,
+                "  S{set}: {{groups: [{groups}], dependsOn: [{depends_on}], properties: {{IsGlobal: {global}}}}}"
+            );
+        }
+        text.push_str("affinityRules:\n");
+        for (number, rule) in self.rules.iter().enumerate() {
+            let Some((kind, groups, enabled)) = rule else { continue };
+            let groups = (0..GROUPS).filter(|group| groups >> group & 1 == 1 && self.groups[*group].is_some());
+            let groups = list(groups.map(|group| format!("G{group}")).collect());
+            let _ = writeln!(text, "  A{number}: {{type: {}, groups: [{groups}], enabled: {enabled}}}", RULES[*kind]);
+        }
+        text
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(64))]
+
+    /// What an empty cluster takes, every cluster takes, whatever it had before.
+    #[test]
+    fn every_configuration_is_reached_from_every_other(first in plan(), second in plan()) {
+        let mut cluster = Cluster::new();
+        if cluster.apply(&first.text(), true).is_err() {
+            return Ok(());
+        }
+        let before = cluster.export();
+        let mut other = Cluster::new();
+        if other.apply(&second.text(), true).is_err() {
+            let refused = cluster.apply(&second.text(), true).is_err();
+            prop_assert!(!refused || cluster.export() == before);
+            return Ok(());
+        }
+        let number = cluster.state.history().latest();
+        cluster.done(&second.text(), true);
+        let exported = cluster.export();
+        prop_assert_eq!(&exported, &other.export());
+        prop_assert_eq!(cluster.apply(&exported, true), Ok(0));
+        let mut copy = Cluster::new();
+        copy.done(&exported, true);
+        prop_assert_eq!(&copy.export(), &exported);
+        // Taking it back leads to what was there before.
+        if cluster.state.history().latest() > number {
+            let reverted = cluster.revert(number + 1);
+            prop_assert!(reverted.is_ok(), "{:?}", reverted);
+        }
+        prop_assert_eq!(cluster.export(), before);
+    }
+}

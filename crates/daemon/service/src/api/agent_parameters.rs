@@ -1,0 +1,244 @@
+//! What the cluster keeps of an agent, below the key of its resource type: its time limits as properties of the type, and in the key `Agent` a key for
+//! each parameter. From there come the lists of private properties and the checks of their values.
+
+use api::keys::{Object, PARAMETERS};
+use cluster_state::State;
+use cluster_state::command::{BatchStep, Command, PropertyChange, PropertyScope, ResourceCommand, ResourceTypeCommand};
+use model::fold::Folded;
+use model::hive::{Key, join};
+use model::limit::milliseconds;
+use model::release::TERMINATE_TIMEOUT;
+use model::{ObjectKind, Refusal, Value, Win32Code, fold, shell_word};
+use ocf::{Definition, ValueType};
+use proto::client as wire;
+use proto::command::value_to_wire;
+use resource_types::ocf::{AgentName, MONITOR_DEPTH, MONITOR_TIMEOUT, RELOAD_ACTION, RELOADABLE, is_parameter};
+use resource_types::{LEFTOVER, Leftover};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+const AGENT: &str = "Agent";
+// Of a parameter.
+const MEANING: &str = "Meaning";
+const DEFAULT: &str = "Default";
+const TYPE: &str = "Type";
+const REQUIRED: &str = "Required";
+const UNIQUE: &str = "Unique";
+
+const INTEGER: &str = "integer";
+const BOOLEAN: &str = "boolean";
+
+/// The least that the property DeadlockTimeout takes.
+const DEADLOCK_MIN: Duration = Duration::from_secs(30);
+
+/// What is written below the key of the type.
+pub(super) fn steps_of(type_name: &str, definition: &Definition) -> Vec<BatchStep> {
+    let set = |name: &str, value: Value| BatchStep::SetValue { name: name.into(), value };
+    let text = |name: &str, text: &str| (!text.is_empty()).then(|| set(name, Value::Sz(text.into())));
+    let ms = |name: &str, time: Duration| set(name, Value::Dword(milliseconds(time)));
+    let mut steps: Vec<BatchStep> = text("Description", &definition.meaning).into_iter().collect();
+    if let Some(limit) = definition.timeout(&["start", "stop"]) {
+        steps.extend([ms("PendingTimeout", limit), ms("DeadlockTimeout", limit.max(DEADLOCK_MIN))]);
+    }
+    steps.push(BatchStep::CreateKey { path: PARAMETERS.into() });
+    steps.extend(definition.timeout(&["monitor"]).map(|limit| ms(MONITOR_TIMEOUT, limit)));
+    let terminate_timeout_ms = AgentName::parse(type_name).ok().and_then(|agent| agent.terminate_timeout_ms());
+    steps.extend(terminate_timeout_ms.map(|ms| set(TERMINATE_TIMEOUT, Value::Dword(ms))));
+    steps.extend(definition.thorough_check().map(|check| set(MONITOR_DEPTH, Value::Dword(check.depth))));
+    if let Some(action) = definition.reload_action() {
+        let taken = definition.parameters.iter().filter(|parameter| parameter.reloadable);
+        let names = taken.map(|parameter| parameter.name.clone()).collect();
+        steps.extend([set(RELOAD_ACTION, Value::Sz(action.into())), set(RELOADABLE, Value::MultiSz(names))]);
+    }
+    steps.push(BatchStep::CreateKey { path: AGENT.into() });
+    for parameter in definition.parameters.iter().filter(|parameter| is_parameter(&parameter.name)) {
+        steps.push(BatchStep::CreateKey { path: join(AGENT, &parameter.name) });
+        steps.extend([text(MEANING, &parameter.meaning), text(DEFAULT, &parameter.default)].into_iter().flatten());
+        let type_name = match parameter.value_type {
+            ValueType::Text => "",
+            ValueType::Integer => INTEGER,
+            ValueType::Boolean => BOOLEAN,
+        };
+        steps.extend(text(TYPE, type_name));
+        let switches = [(REQUIRED, parameter.required), (UNIQUE, parameter.unique)];
+        steps.extend(switches.into_iter().filter(|(_, on)| *on).map(|(name, _)| set(name, Value::Dword(1))));
+    }
+    steps
+}
+
+pub(super) fn is_described(state: &State, type_name: &str) -> bool {
+    agent(state, type_name).is_some()
+}
+
+fn agent<'a>(state: &'a State, type_name: &str) -> Option<&'a Key> {
+    state.hive().key(&join(&Object::ResourceType(type_name.into()).path(), AGENT))
+}
+
+/// By name and by id: the types of resources that do not exist yet.
+type Made = BTreeMap<Folded, String>;
+
+/// The resource type that an object is of, or is.
+fn type_of(state: &State, made: &Made, kind: ObjectKind, name: &str) -> Option<String> {
+    Some(match kind {
+        ObjectKind::Resource => match made.get(&fold::fold(name)) {
+            Some(type_name) => type_name.clone(),
+            None => {
+                let id = state.resolve_resource(name).ok()?;
+                state.config().resources.get(&id)?.type_name.clone()
+            }
+        },
+        ObjectKind::ResourceType => state.resolve_type(name).ok()?.name.clone(),
+        _ => return None,
+    })
+}
+
+fn text<'a>(key: &'a Key, name: &str) -> &'a str {
+    match key.value(name) {
+        Some(Value::Sz(text)) => text,
+        _ => "",
+    }
+}
+
+/// Adds what the agent says of its parameters to the private properties of a resource or type.
+pub(super) fn add_parameters(state: &State, kind: ObjectKind, name: &str, listed: &mut Vec<wire::PropertyView>) {
+    let Some(type_name) = type_of(state, &Made::new(), kind, name) else { return };
+    let Some(agent) = agent(state, &type_name) else { return };
+    let of_type = Object::ResourceType(type_name).parameters_path();
+    for parameter in agent.subkeys() {
+        let default = Value::Sz(text(parameter, DEFAULT).into());
+        let position = listed.iter().position(|view| fold::equals(&view.name, parameter.name()));
+        let index = position.unwrap_or_else(|| {
+            let value = state.hive().value(&of_type, parameter.name()).unwrap_or(&default);
+            listed.push(wire::PropertyView {
+                name: parameter.name().into(),
+                syntax: value.type_name().into(),
+                value: Some(value_to_wire(value)),
+                is_default: true,
+                ..wire::PropertyView::default()
+            });
+            listed.len() - 1
+        });
+        let view = &mut listed[index];
+        view.default_value = Some(value_to_wire(&default));
+        view.meaning = text(parameter, MEANING).into();
+        let required = if parameter.value(REQUIRED).is_some() { "required" } else { "" };
+        let words = [text(parameter, TYPE), required].into_iter().filter(|word| !word.is_empty());
+        view.range = words.collect::<Vec<_>>().join(", ");
+    }
+}
+
+/// Refuses a value that the agent cannot take, and gives each parameter the agent's own spelling: a shell knows `pgdata` and no `PGDATA`.
+pub(super) fn check_changes(state: &State, command: &mut Command) -> Result<(), Refusal> {
+    let mut made = Made::new();
+    let Command::Transaction(transaction) = command else { return check_command(state, &made, command) };
+    for (index, step) in transaction.steps.iter_mut().enumerate() {
+        if let Command::Resource(ResourceCommand::Create { id, name, type_name, .. }) = step {
+            let names = [fold::fold(name), fold::fold(&id.to_string())];
+            made.extend(names.map(|name| (name, type_name.clone())));
+        }
+        check_command(state, &made, step).map_err(|refusal| refusal.of_step(index))?;
+    }
+    Ok(())
+}
+
+fn check_command(state: &State, made: &Made, command: &mut Command) -> Result<(), Refusal> {
+    let (kind, object, changes) = match command {
+        Command::Resource(ResourceCommand::SetProperties { resource, scope: PropertyScope::Private, changes }) => {
+            (ObjectKind::Resource, &*resource, changes)
+        }
+        Command::ResourceType(ResourceTypeCommand::SetProperties {
+            type_name,
+            scope: PropertyScope::Private,
+            changes,
+        }) => (ObjectKind::ResourceType, &*type_name, changes),
+        _ => return Ok(()),
+    };
+    let Some(type_name) = type_of(state, made, kind, object) else { return Ok(()) };
+    let agent = agent(state, &type_name);
+    let is_script = resource_types::implementation(&type_name)
+        .is_some_and(|known| model::property::find(known.optional, LEFTOVER).is_some());
+    if agent.is_none() && !is_script {
+        return Ok(());
+    }
+    for change in changes {
+        let checked = match agent.and_then(|agent| agent.subkey(&change.name)) {
+            Some(parameter) => {
+                change.name = parameter.name().into();
+                check_value(parameter, change)
+            }
+            None => check_leftover(change),
+        };
+        checked.map_err(|message| {
+            let noun = if kind == ObjectKind::Resource { "resource" } else { "resource-type" };
+            let next = format!("quorate {noun} properties {} --private", shell_word(object));
+            Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next(next)
+        })?;
+    }
+    Ok(())
+}
+
+fn check_leftover(change: &PropertyChange) -> Result<(), String> {
+    match change.value.as_ref().filter(|_| fold::equals(&change.name, LEFTOVER)) {
+        None => Ok(()),
+        Some(Value::Sz(word) | Value::ExpandSz(word)) if word.is_empty() || Leftover::from_word(word).is_some() => {
+            Ok(())
+        }
+        Some(_) => Err(format!("{LEFTOVER} has to be none, service or exclusive")),
+    }
+}
+
+fn check_value(parameter: &Key, change: &PropertyChange) -> Result<(), String> {
+    let Some(Value::Sz(value) | Value::ExpandSz(value)) = &change.value else { return Ok(()) };
+    let (is_good, what) = match text(parameter, TYPE) {
+        INTEGER => (value.trim().parse::<i64>().is_ok(), "a whole number"),
+        BOOLEAN => (is_boolean(value), "true or false"),
+        _ => return Ok(()),
+    };
+    match is_good || value.is_empty() {
+        true => Ok(()),
+        false => Err(format!("{} has to be {what}, and {:?} is not", change.name, model::name::shorten(value))),
+    }
+}
+
+/// The words that agents take (`ocf_is_true`), and their opposites.
+fn is_boolean(value: &str) -> bool {
+    let words = ["yes", "true", "1", "on", "ja", "no", "false", "0", "off", "nein"];
+    words.iter().any(|word| value.eq_ignore_ascii_case(word))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use ocf::Parameter;
+
+    fn parameter(name: &str, value_type: ValueType) -> Parameter {
+        let meaning = "what it is".into();
+        Parameter {
+            name: name.into(),
+            meaning,
+            value_type,
+            default: String::new(),
+            required: true,
+            unique: false,
+            reloadable: false,
+        }
+    }
+
+    #[test]
+    fn parameters_have_keys_and_the_clusters_own_names_stay_free() {
+        let parameters = vec![parameter("port", ValueType::Integer), parameter("MonitorDepth", ValueType::Text)];
+        let definition = Definition { meaning: "x".into(), parameters, actions: Vec::new() };
+        let steps = steps_of("ocf:mine:keeper", &definition);
+        let keys = steps.iter().filter_map(|step| match step {
+            BatchStep::CreateKey { path } => Some(path.as_str()),
+            _ => None,
+        });
+        assert_eq!(keys.collect::<Vec<_>>(), ["Parameters", "Agent", "Agent\\port"]);
+    }
+
+    #[test]
+    fn booleans_are_the_words_of_agents() {
+        assert!(is_boolean("YES") && is_boolean("off") && is_boolean("1"));
+        assert!(!is_boolean("maybe") && !is_boolean("2"));
+    }
+}

@@ -1,0 +1,158 @@
+//! Resource types of OCF agents (`ocf:heartbeat:pgsql`). The cluster makes one when the first resource of it is created: the agent of the node that
+//! is asked says what it is, and that is kept with the type (`agent_parameters`).
+
+use super::ClientApi;
+use super::agent_parameters::{check_changes, is_described, steps_of};
+use crate::peers::fresh_request_id;
+use api::keys::Object;
+use cluster_state::State;
+use cluster_state::command::{Command, RegistryCommand, ResourceCommand, ResourceTypeCommand};
+use cluster_state::outcome::Reply;
+use model::limit::milliseconds;
+use model::message::capitalized;
+use model::{Refusal, Request, Version, Win32Code, shell_word};
+use ocf::{Definition, Unreadable, check_allowed, read};
+use resource_types::ocf::AgentName;
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+const CHEAP_CHECK: Duration = Duration::from_secs(10);
+const THOROUGH_CHECK: Duration = Duration::from_secs(60);
+const LIST: &str = "quorate resource-type list --agents";
+
+impl ClientApi {
+    /// Does what a client asked for. What it needs to know of an agent is learned before.
+    pub(super) async fn execute_learning(&self, request: Request, mut command: Command) -> Result<Reply, Refusal> {
+        if let Some(type_name) = agent_type(&command)
+            && let Some(definition) = self.learn(type_name, &command).await?
+        {
+            let type_name = type_name.to_owned();
+            if matches!(command, Command::ResourceType(_)) {
+                let reply = self.router.execute(request, create(&type_name, &definition).into()).await?;
+                return self.describe(fresh(None), &type_name, &definition).await.map(|()| reply);
+            }
+            self.make_type(&request, &type_name, &definition).await?;
+        }
+        if let Command::Transaction(transaction) = &command {
+            // A type that the transaction makes itself is described when its first resource is made.
+            let made = transaction.steps.iter().filter(|step| matches!(step, Command::Resource(_)));
+            let used: BTreeMap<&str, &Command> = made.filter_map(|step| Some((agent_type(step)?, step))).collect();
+            for (type_name, step) in used {
+                if let Some(definition) = self.learn(type_name, step).await? {
+                    self.make_type(&request, type_name, &definition).await?;
+                }
+            }
+        }
+        check_changes(&self.router.latest.get().state, &mut command)?;
+        self.router.execute(request, command.into()).await
+    }
+
+    /// Has the cluster know an agent before something is done with it.
+    async fn make_type(&self, request: &Request, type_name: &str, definition: &Definition) -> Result<(), Refusal> {
+        let created = self.router.execute(fresh(Some(request)), create(type_name, definition).into()).await;
+        // Another node may have done it meanwhile, or an earlier try half of it.
+        if let Err(refusal) = created.map(drop)
+            && refusal.code != Win32Code::ERROR_ALREADY_EXISTS
+        {
+            return Err(refusal);
+        }
+        self.describe(fresh(Some(request)), type_name, definition).await
+    }
+
+    async fn describe(&self, request: Request, type_name: &str, definition: &Definition) -> Result<(), Refusal> {
+        let root = Object::ResourceType(type_name.into()).path();
+        let command = Command::Registry(RegistryCommand::Batch { root, steps: steps_of(type_name, definition) });
+        self.router.execute(request, command.into()).await.map(drop)
+    }
+
+    /// What the agent says of itself, if the cluster does not know it yet.
+    async fn learn(&self, type_name: &str, command: &Command) -> Result<Option<Definition>, Refusal> {
+        let published = self.router.read().await?;
+        let state = &published.state;
+        let exists = state.resolve_type(type_name).is_ok();
+        // A request that names a type and its implementation itself needs no agent, as always.
+        let may_lack = exists || matches!(command, Command::ResourceType(_));
+        if state.version() < Version::SECOND {
+            return if may_lack { Ok(None) } else { Err(needs_level(state, type_name)) };
+        }
+        if is_described(state, type_name) {
+            return Ok(None);
+        }
+        let agent = match AgentName::parse(type_name) {
+            Ok(agent) => agent,
+            Err(_) if may_lack => return Ok(None),
+            Err(why) => return Err(unknown(why)),
+        };
+        let asked = agent.clone();
+        let answer = tokio::task::spawn_blocking(move || read(&asked)).await;
+        let definition = match answer.unwrap_or_else(|error| Err(Unreadable::Broken(error.to_string()))) {
+            Ok(definition) => definition,
+            Err(Unreadable::NotInstalled) if may_lack => return Ok(None),
+            Err(Unreadable::NotInstalled) => {
+                let path = agent.path();
+                return Err(unknown(format!(
+                    "There is no agent {agent} on {}: {} is missing",
+                    self.settings.node_name,
+                    path.display()
+                )));
+            }
+            Err(Unreadable::Broken(why)) => {
+                return Err(Refusal::new(Win32Code::ERROR_INVALID_DATA, capitalized(&why)).next(LIST));
+            }
+        };
+        check_allowed(&agent, &definition).map_err(|refused| {
+            let next = refused.instead.and_then(|instead| with_type(command, instead)).unwrap_or_else(|| LIST.into());
+            Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, refused.why).next(next)
+        })?;
+        Ok(Some(definition))
+    }
+}
+
+/// The agent's type that a command is about to use first.
+fn agent_type(command: &Command) -> Option<&str> {
+    let type_name = match command {
+        Command::Resource(ResourceCommand::Create { type_name, .. }) => type_name,
+        Command::ResourceType(ResourceTypeCommand::Create { name, .. }) => name,
+        _ => return None,
+    };
+    AgentName::is_one(type_name).then_some(type_name)
+}
+
+fn create(type_name: &str, definition: &Definition) -> Command {
+    let thorough = definition.thorough_check().and_then(|check| check.interval).unwrap_or(THOROUGH_CHECK);
+    Command::ResourceType(ResourceTypeCommand::Create {
+        name: type_name.into(),
+        display_name: String::new(),
+        dll_name: type_name.into(),
+        looks_alive_ms: milliseconds(definition.cheap_interval().unwrap_or(CHEAP_CHECK)),
+        is_alive_ms: milliseconds(thorough),
+    })
+}
+
+/// A request of its own, in the requester's name.
+fn fresh(of: Option<&Request>) -> Request {
+    let id = fresh_request_id();
+    match of {
+        Some(request) => Request { id, ..request.clone() },
+        None => id.into(),
+    }
+}
+
+/// The same command with a type of the cluster's own.
+fn with_type(command: &Command, type_name: &str) -> Option<String> {
+    let Command::Resource(ResourceCommand::Create { group, name, .. }) = command else { return None };
+    let [name, group, type_name] = [name, group, type_name].map(shell_word);
+    Some(format!("quorate resource create {name} --group {group} --type {type_name}"))
+}
+
+fn needs_level(state: &State, type_name: &str) -> Refusal {
+    let message = format!(
+        "There is no resource type {type_name:?}: agents are resource types from functional level 2 on, and the cluster runs at {}",
+        state.version()
+    );
+    Refusal::new(Win32Code::ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, message).next("quorate cluster upgrade --check")
+}
+
+fn unknown(why: String) -> Refusal {
+    Refusal::new(Win32Code::ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, why).next(LIST)
+}

@@ -1,0 +1,143 @@
+//! Every metric. The names and labels are an interface: a change here breaks dashboards.
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Kind {
+    Gauge,
+    Counter,
+    Histogram,
+}
+
+impl Kind {
+    pub fn name(self) -> &'static str {
+        match self {
+            Kind::Gauge => "gauge",
+            Kind::Counter => "counter",
+            Kind::Histogram => "histogram",
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Metric {
+    pub name: &'static str,
+    pub kind: Kind,
+    pub labels: &'static [&'static str],
+    pub help: &'static str,
+}
+
+macro_rules! metrics {
+    ($($constant:ident $kind:ident $name:literal [$($label:literal)*] $help:literal;)*) => {
+        $(pub const $constant: Metric =
+            Metric { name: $name, kind: Kind::$kind, labels: &[$($label),*], help: $help };)*
+        /// In the order in which they are written.
+        #[cfg(test)]
+        pub const TABLE: &[Metric] = &[$($constant),*];
+    };
+}
+
+metrics! {
+    // This node.
+    INFO Gauge "quorate_info" ["cluster" "node" "version"] "Always 1: which node of which cluster this is, and the version of its program";
+    UPTIME Gauge "quorate_uptime_seconds" [] "Time since the service started";
+    MEMBER Gauge "quorate_member" [] "1 while this node is a member of the cluster";
+    QUORUM Gauge "quorate_quorum" [] "1 while this node knows a leader with a majority behind it";
+    LEADER Gauge "quorate_leader" [] "1 on the leader";
+    LEASE Gauge "quorate_lease_seconds" [] "Length of a lease";
+    LEASE_REMAINING Gauge "quorate_lease_remaining_seconds" [] "Time that is left of this node's lease; at 0 the node stops what it runs";
+    LEASE_MARGIN Histogram "quorate_lease_margin_seconds" [] "Time that was left of the lease when it was renewed";
+    PEER_CONNECTED Gauge "quorate_peer_connected" ["peer"] "1 while there is a connection to that node";
+    PEER_SILENCE Gauge "quorate_peer_silence_seconds" ["peer"] "Time since the last message from that node";
+    LOG_TERM Gauge "quorate_log_term" [] "Term of the replicated log; it grows with each election";
+    LOG_LAST Gauge "quorate_log_last_index" [] "Last entry of the log on this node";
+    LOG_COMMITTED Gauge "quorate_log_commit_index" [] "Last entry that this node knows to be on the disks of a majority";
+    LOG_APPLIED Gauge "quorate_log_applied_index" [] "Last entry that this node has applied; a node with a lower number than others lags behind";
+    LOG_SYNC Histogram "quorate_log_sync_seconds" [] "Time until a batch of entries is on this node's disk";
+    COMMIT Histogram "quorate_commit_seconds" [] "On the leader: time from the arrival of a change until it is done";
+    DATABASE_SIZE Gauge "quorate_database_bytes" [] "Size of the log and the snapshots on this node's disk";
+    DISK_FREE Gauge "quorate_disk_free_bytes" [] "Free space where they are";
+    // The cluster, as this node knows it.
+    LEVEL Gauge "quorate_functional_level" [] "Functional level of the cluster";
+    VOTES Gauge "quorate_votes" ["voter"] "Votes of each node that has any, and of the witness";
+    VOTES_PRESENT Gauge "quorate_votes_present" [] "Votes of nodes that are up, and of the witness";
+    VOTES_NEEDED Gauge "quorate_votes_needed" [] "Votes without which the cluster stops";
+    NODE_STATE Gauge "quorate_node_state" ["node" "state"] "1 for the present state of each node: Up, Down, Paused, Joining";
+    NETWORK_STATE Gauge "quorate_network_state" ["network" "state"] "1 for the present state of each network: Up, Down, Partitioned, Unavailable";
+    GROUP_STATE Gauge "quorate_group_state" ["group" "owner" "state" "wanted"]
+        "1 for the present state of each group: Online, Offline, Failed, PartialOnline, Pending; wanted is online or offline";
+    RESOURCE_STATE Gauge "quorate_resource_state" ["resource" "group" "type" "owner" "state"]
+        "1 for the present state of each resource: Online, Offline, Failed, OnlinePending, OfflinePending";
+    HEALTH_FAULTS Gauge "quorate_health_faults" [] "Health faults that are reported";
+    // What has happened since the service of this node was started.
+    EVENTS Counter "quorate_events_total" ["level"] "Events: information, warning, error";
+    FAILOVERS Counter "quorate_failovers_total" ["group"] "Changes of a group's owner after a failure";
+    FAILURES Counter "quorate_resource_failures_total" ["resource"] "Failures of a resource";
+    RESTARTS Counter "quorate_resource_restarts_total" ["resource"] "Restarts of a resource on the same node after a failure";
+    GAP Histogram "quorate_gap_seconds" ["cause" "phase"]
+        "How long groups were offline on their way to a node, in each phase; cause: node (it was lost) or move (asked for, or a resource failed)";
+    ALERTS Counter "quorate_alerts_total" ["outcome"] "On the leader: deliveries of alerts that succeeded (told), or that the cluster has given up (given_up)";
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::fmt::Write;
+    use std::path::Path;
+
+    const BEGIN: &str = "| metric | labels | |\n| --- | --- | --- |\n";
+
+    fn rows() -> String {
+        let mut rows = String::new();
+        for metric in TABLE {
+            let kind = if metric.kind == Kind::Gauge { String::new() } else { format!(" ({})", metric.kind.name()) };
+            let _ = writeln!(rows, "| `{}`{kind} | {} | {} |", metric.name, metric.labels.join(", "), metric.help);
+        }
+        rows
+    }
+
+    /// The table in docs/monitoring.md is made of the one here: `UPDATE_DOCS=1` writes it.
+    #[test]
+    fn the_manual_has_every_metric() {
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/monitoring.md");
+        let page = std::fs::read_to_string(&path).unwrap();
+        let (before, rest) = page.split_once(BEGIN).expect("the page has the table");
+        let after = rest.find("\n\n").map_or("", |end| &rest[end + 1..]);
+        let right = [before, BEGIN, &rows(), after].concat();
+        if std::env::var_os("UPDATE_DOCS").is_some() {
+            std::fs::write(&path, &right).unwrap();
+        }
+        assert!(std::fs::read_to_string(&path).unwrap() == right, "docs/monitoring.md is outdated; ./fix writes it");
+    }
+
+    #[test]
+    fn names_are_as_prometheus_wants_them() {
+        for metric in TABLE {
+            let Metric { name, kind, help, .. } = *metric;
+            assert!(name.starts_with("quorate_") && name.bytes().all(|byte| byte == b'_' || byte.is_ascii_lowercase()));
+            assert_eq!(name.ends_with("_total"), kind == Kind::Counter, "{name}");
+            assert!(!help.ends_with('.') && !help.contains(['\n', '\\', '|']), "{name}");
+        }
+    }
+
+    /// What the rules and the board in packaging/monitoring ask for is there.
+    #[test]
+    fn rules_and_board_use_known_metrics() {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../packaging/monitoring");
+        let mut used = 0;
+        for file in ["prometheus-rules.yml", "grafana-board.json"] {
+            let text = std::fs::read_to_string(folder.join(file)).unwrap();
+            let words = text
+                .split(|c: char| !c.is_ascii_alphanumeric() && c != '_')
+                .filter(|word| word.starts_with("quorate_"));
+            for word in words {
+                let is_of = |metric: &Metric| {
+                    let suffix = word.strip_prefix(metric.name);
+                    let is_part = suffix.is_some_and(|suffix| ["_bucket", "_sum", "_count"].contains(&suffix));
+                    word == metric.name || is_part && metric.kind == Kind::Histogram
+                };
+                assert!(TABLE.iter().any(is_of), "{file} uses {word}, which is no metric");
+                used += 1;
+            }
+        }
+        assert!(used > 20, "{used}");
+    }
+}

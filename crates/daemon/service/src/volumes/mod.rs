@@ -1,0 +1,136 @@
+//! Shared volumes. Each service mounts them, and takes what its kernel says there to the node that serves the volume, the coordinator
+//! ([`attached`], [`carrier`]). A coordinator brings it to the kernel's server, as long as the node that says it is a member ([`served`], [`fence`]).
+//!
+//! Nothing is decided here: the state says which volumes there are, which nodes serve them, and which are members. How that comes together is in
+//! docs/decisions/0023-shared-volumes.md.
+
+mod attached;
+mod carrier;
+mod fence;
+mod served;
+mod view;
+
+use crate::api::ClientApi;
+use crate::peers::fresh_request_id;
+use attached::Attached;
+use cluster_state::State;
+use cluster_state::command::MemberCommand;
+use fence::Fence;
+use model::name::cut;
+use model::{ResourceId, Version};
+use peer_proto::peer::VolumeFrame;
+use resource_types::{member_name, volume_place};
+use shared_volume::Place;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::runtime::Runtime;
+use tokio::sync::watch;
+use tokio::time::sleep;
+
+/// Between two looks at a state that changes.
+const LOOK_AGAIN: Duration = Duration::from_millis(500);
+/// Characters of a reason why a volume is missing.
+const REASON_MAX: usize = 200;
+
+/// Shared by all tasks.
+#[derive(Clone)]
+pub struct Volumes {
+    api: ClientApi,
+    fence: Arc<Fence>,
+}
+
+/// Why this node does not have one of them.
+pub type MissingVolumes = Arc<watch::Sender<BTreeMap<ResourceId, String>>>;
+
+impl Volumes {
+    pub fn new(api: ClientApi) -> Volumes {
+        Volumes { api, fence: Arc::default() }
+    }
+
+    /// Kept for as long as the service runs.
+    pub fn start(api: ClientApi, runtime: &Runtime) -> Volumes {
+        let volumes = Volumes::new(api);
+        runtime.spawn(volumes.clone().keep());
+        volumes
+    }
+
+    async fn keep(self) {
+        tokio::join!(self.keep_fence(), self.keep_attached(), self.tell_cluster());
+    }
+
+    /// What the state wants this node to have, and nothing else.
+    async fn keep_attached(&self) {
+        let mut latest = self.api.router.latest.clone();
+        let mut attached: BTreeMap<ResourceId, Attached> = BTreeMap::new();
+        loop {
+            let wanted = self.wanted(&latest.get().state);
+            let gone: Vec<ResourceId> =
+                attached.iter().filter(|(id, has)| wanted.get(id) != Some(&has.folder)).map(|(id, _)| *id).collect();
+            for id in gone {
+                if let Some(attached) = attached.remove(&id) {
+                    attached.end().await;
+                }
+                self.tell_missing(id, None);
+            }
+            for (id, folder) in wanted {
+                attached.entry(id).or_insert_with(|| Attached::begin(self, id, folder));
+            }
+            if !latest.changed().await {
+                return;
+            }
+            sleep(LOOK_AGAIN).await;
+        }
+    }
+
+    fn wanted(&self, state: &State) -> BTreeMap<ResourceId, PathBuf> {
+        let is_member = state.active_incarnation(self.api.me()) == Some(self.api.incarnation);
+        let volumes = state.shared_volumes().into_iter().filter(|volume| is_member && !volume.in_maintenance);
+        volumes.map(|volume| (volume.resource, Path::new(shared_volume::ROOT).join(volume.name))).collect()
+    }
+
+    fn place(&self, resource: ResourceId) -> Place {
+        Place::new(volume_place(&self.api.settings.state_dir, resource))
+    }
+
+    /// As the servers of volumes know this life of the node.
+    fn member(&self) -> String {
+        member_name(self.api.me(), self.api.incarnation)
+    }
+
+    /// Said in the log when it is news.
+    fn tell_missing(&self, volume: ResourceId, why: Option<String>) {
+        let why = why.map(|why| cut(&why, REASON_MAX));
+        self.api.missing_volumes.send_if_modified(|missing| match why {
+            _ if missing.get(&volume) == why.as_ref() => false,
+            Some(why) => {
+                tracing::warn!(%volume, "a shared volume is not mounted: {why}");
+                missing.insert(volume, why);
+                true
+            }
+            None => missing.remove(&volume).is_some(),
+        });
+    }
+
+    /// What this node does not have, until the state shows it.
+    async fn tell_cluster(&self) {
+        let (me, incarnation) = (self.api.me(), self.api.incarnation);
+        let (mut latest, mut missing) = (self.api.router.latest.clone(), self.api.missing_volumes.subscribe());
+        loop {
+            let state = latest.get().state.clone();
+            let is_member = state.active_incarnation(me) == Some(incarnation) && state.version() >= Version::SECOND;
+            let mut now = missing.borrow_and_update().clone();
+            now.retain(|volume, _| state.is_shared_volume(*volume));
+            if is_member && *state.missing_volumes(me) != now {
+                let said = MemberCommand::MissingVolumes { node: me, incarnation, missing: now.into_iter().collect() };
+                // One that is not taken is said again.
+                drop(self.api.router.execute(fresh_request_id().into(), said.into()).await);
+            }
+            tokio::select! {
+                goes_on = latest.changed() => if !goes_on { return },
+                Ok(()) = missing.changed() => {}
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Disks: one that is only simulated, and where WITNESS_DISK names one, that disk too, by the program DISK_PROGRAM. What it has is lost.
+
+use crate::Tried;
+use crate::kinds::Kind;
+use block_device::blocks::mark;
+use block_device::{AskedBlocks, Blocks, Order};
+use std::collections::BTreeMap;
+use std::io::{Error, Result};
+use std::process::Command;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+use witness::{Place, SharedDisk};
+
+/// Whose witnesses are there.
+const OWNER: &str = "tests";
+
+/// One that is lost when this is dropped.
+pub struct Disk(Arc<Watched>);
+
+impl Disk {
+    pub fn all() -> Vec<Disk> {
+        let real = std::env::var("WITNESS_DISK").ok().map(|disk| {
+            let command = |order: &Order| {
+                let mut command = Command::new(std::env::var_os("DISK_PROGRAM").expect("it asks the disk"));
+                command.arg("resource-disk").args(order.to_words());
+                Ok(command)
+            };
+            Box::new(AskedBlocks { disk, command }) as Box<dyn Blocks>
+        });
+        let simulated: Box<dyn Blocks> = Box::new(Simulated::default());
+        std::iter::once(simulated).chain(real).map(Disk::without_witnesses).collect()
+    }
+
+    fn without_witnesses(blocks: Box<dyn Blocks>) -> Disk {
+        for block in 0..4 {
+            let before = String::from_utf8(blocks.read(block).unwrap()).unwrap();
+            let after = if block == 0 { mark(OWNER) } else { String::new() };
+            assert!(blocks.replace(block, &before, &after).unwrap());
+        }
+        Disk(Arc::new(Watched { blocks, written: Mutex::default(), is_lost: AtomicBool::default() }))
+    }
+}
+
+impl Tried for Disk {
+    fn place(&self, number: u32) -> Box<dyn Place + Send> {
+        Box::new(SharedDisk::new(self.0.clone(), OWNER, Kind::CLUSTER, number))
+    }
+
+    /// An older copy is put back.
+    fn delete(&self, _number: u32, _version: u64) {
+        let (block, before, after) = self.0.written.lock().unwrap().pop().expect("something was written");
+        assert!(self.0.blocks.replace(block, &after, &before).unwrap());
+    }
+}
+
+impl Drop for Disk {
+    fn drop(&mut self) {
+        self.0.is_lost.store(true, Ordering::Relaxed);
+    }
+}
+
+#[derive(Debug)]
+struct Watched {
+    blocks: Box<dyn Blocks>,
+    /// Block, before and after.
+    written: Mutex<Vec<(u64, String, String)>>,
+    is_lost: AtomicBool,
+}
+
+impl Watched {
+    fn check(&self) -> Result<()> {
+        if self.is_lost.load(Ordering::Relaxed) { Err(Error::other("the disk quorate-test is gone")) } else { Ok(()) }
+    }
+}
+
+impl Blocks for Watched {
+    fn read(&self, block: u64) -> Result<Vec<u8>> {
+        self.check()?;
+        self.blocks.read(block)
+    }
+
+    fn replace(&self, block: u64, before: &str, after: &str) -> Result<bool> {
+        self.check()?;
+        let is_replaced = self.blocks.replace(block, before, after)?;
+        if is_replaced {
+            self.written.lock().unwrap().push((block, before.into(), after.into()));
+        }
+        Ok(is_replaced)
+    }
+}
+
+#[derive(Default, Debug)]
+struct Simulated(Mutex<BTreeMap<u64, String>>);
+
+impl Blocks for Simulated {
+    fn read(&self, block: u64) -> Result<Vec<u8>> {
+        Ok(self.0.lock().unwrap().get(&block).cloned().unwrap_or_default().into_bytes())
+    }
+
+    fn replace(&self, block: u64, before: &str, after: &str) -> Result<bool> {
+        let mut blocks = self.0.lock().unwrap();
+        let known = blocks.entry(block).or_default();
+        let is_same = known == before;
+        if is_same {
+            after.clone_into(known);
+        }
+        Ok(is_same)
+    }
+}

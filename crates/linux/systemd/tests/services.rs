@@ -1,0 +1,132 @@
+//! Services of the stand-in: real processes, in real control groups where the machine has them.
+
+use std::path::Path;
+use std::time::Duration;
+use systemd::stand_in::StandIn;
+use systemd::{Activity, DropIn, Lifetime, Systemd, UnitError, environment};
+
+/// The longest that anything here may take.
+const DEADLINE: Duration = Duration::from_secs(30);
+
+/// A test has a systemd of its own.
+fn with_systemd(test: impl AsyncFnOnce(&StandIn, Systemd)) {
+    let Some(_) = lab::program_or_skip("dbus-daemon") else { return };
+    let stand_in = StandIn::start();
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+    runtime.block_on(async {
+        let systemd = Systemd::connect_to(&stand_in.address).await.unwrap();
+        tokio::time::timeout(DEADLINE, test(&stand_in, systemd)).await.expect("it takes too long");
+    });
+}
+
+#[test]
+fn a_service_is_started_and_stopped_with_its_end_awaited() {
+    with_systemd(async |stand_in, systemd| {
+        stand_in.define("web.service", "sleep 1000");
+        let service = systemd.service("web").await.unwrap();
+        assert_eq!((service.name(), service.activity().await), ("web.service", Ok(Activity::Inactive)));
+        assert_eq!(service.main_process().await, Ok(None));
+        service.stop().await.expect("what does not run is stopped already");
+        service.start().await.unwrap();
+        assert_eq!(service.activity().await, Ok(Activity::Active));
+        let process = service.main_process().await.unwrap().expect("it runs");
+        assert!(Path::new(&format!("/proc/{process}")).exists());
+        assert_eq!(systemd.service_of(process).await.unwrap().expect("it is its").name(), "web.service");
+        assert!(systemd.service_of(std::process::id()).await.unwrap().is_none());
+        service.start().await.expect("what runs is started already");
+        assert_eq!(service.main_process().await, Ok(Some(process)));
+        service.stop().await.unwrap();
+        assert_eq!(service.activity().await, Ok(Activity::Inactive));
+        assert!(!Path::new(&format!("/proc/{process}")).exists());
+    });
+}
+
+#[test]
+fn its_processes_are_where_they_were_expected() {
+    with_systemd(async |stand_in, systemd| {
+        stand_in.define("web.service", "sleep 1000");
+        let service = systemd.service("web").await.unwrap();
+        let expected = service.future_control_group().await.unwrap();
+        service.start().await.unwrap();
+        assert_eq!(service.control_group().await, Ok(Some(expected)));
+    });
+}
+
+#[test]
+fn a_death_is_a_signal() {
+    with_systemd(async |stand_in, systemd| {
+        stand_in.define("web.service", "sleep 1000");
+        let service = systemd.service("web").await.unwrap();
+        service.start().await.unwrap();
+        let process = service.main_process().await.unwrap().expect("it runs").cast_signed();
+        let followed = service.clone();
+        let dies = async move { followed.becomes(|activity| !activity.runs()).await };
+        let kills = async {
+            let process = rustix::process::Pid::from_raw(process).unwrap();
+            rustix::process::kill_process(process, rustix::process::Signal::KILL).unwrap();
+        };
+        assert_eq!(tokio::join!(dies, kills).0, Ok(Activity::Failed));
+        assert_eq!(service.result().await.as_deref(), Ok("signal"));
+    });
+}
+
+#[test]
+fn what_cannot_be_started_says_why() {
+    with_systemd(async |stand_in, systemd| {
+        stand_in.mask("off.service");
+        let refused = async |name| systemd.service(name).await.map(|service| service.name().to_owned());
+        assert_eq!(refused("off").await, Err(UnitError::Masked("off.service".into())));
+        assert_eq!(refused("none").await, Err(UnitError::Unknown("none.service".into())));
+        assert!(matches!(refused("../x").await, Err(UnitError::Unknown(_))));
+    });
+}
+
+#[test]
+fn drop_ins_count_once_they_are_read() {
+    with_systemd(async |stand_in, systemd| {
+        let file = stand_in.root().join("written");
+        stand_in.define("web.service", &format!("sh -c 'echo \"$GREETING\" >{}; exec sleep 1000'", file.display()));
+        let service = systemd.service("web").await.unwrap();
+        let drop_in =
+            DropIn { name: "test".into(), text: format!("[Service]\n{}", environment([("GREETING", "two words")])) };
+        assert_eq!(service.write(Lifetime::Boot, &drop_in), Ok(true));
+        systemd.reload().await.unwrap();
+        service.start().await.unwrap();
+        while std::fs::read_to_string(&file).unwrap_or_default() != "two words\n" {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
+        assert_eq!(service.remove(Lifetime::Boot, "test"), Ok(true));
+    });
+}
+
+#[test]
+fn a_bound_service_starts_only_by_permit() {
+    with_systemd(async |stand_in, systemd| {
+        stand_in.define("web.service", "sleep 1000");
+        let service = systemd.service("web").await.unwrap();
+        let (node, other) = (Path::new("/var/lib/quorate"), Path::new("/elsewhere"));
+        assert_eq!((systemd.bind("web.service", node), systemd.bind("web.service", node)), (Ok(true), Ok(false)));
+        assert_eq!((systemd.bound(node), systemd.bound(other)), (vec!["web.service".into()], Vec::new()));
+        systemd.reload().await.unwrap();
+        assert!(matches!(service.start().await, Err(UnitError::NotStarted { .. })));
+        assert_eq!(service.activity().await, Ok(Activity::Inactive));
+        std::fs::create_dir_all(service.permit().parent().unwrap()).unwrap();
+        std::fs::write(service.permit(), "").unwrap();
+        service.start().await.unwrap();
+        service.stop().await.unwrap();
+        std::fs::remove_file(service.permit()).unwrap();
+        let unbind = || systemd.unbind("web.service", node);
+        assert_eq!((unbind(), unbind()), (Ok(true), Ok(false)));
+        systemd.reload().await.unwrap();
+        service.start().await.expect("it can be started again");
+    });
+}
+
+#[tokio::test]
+async fn without_systemd_it_is_one_error_at_once() {
+    let folder = tempfile::TempDir::new().unwrap();
+    let address = format!("unix:path={}/none", folder.path().display());
+    let error = Systemd::connect_to(&address).await.unwrap_err();
+    assert!(matches!(error, UnitError::NoSystemd(_)), "{error:?}");
+    assert_eq!(error.code().number(), 50);
+}

@@ -1,0 +1,259 @@
+//! A loaded library: what it exports, and the functions of its table, whatever version that has.
+
+use crate::callbacks::{CALLBACKS, quorate_log_event, set_resource_status};
+use crate::cluster::Cluster;
+use crate::{control, message};
+use host_proto::library::Load;
+use libloading::os::unix::{Library as File, RTLD_LOCAL, RTLD_NOW};
+use model::Win32Code;
+use resource_abi::control::{RESOURCE_TYPE_STARTING_PHASE1, RESOURCE_TYPE_STARTING_PHASE2};
+use resource_abi::tables::{
+    Alive, BeginResourceControl, BeginTypeControl, Cancel, Close, FunctionsV1, FunctionsV2, FunctionsV3, FunctionsV4,
+    Head, Offline, OfflineV2, Online, OnlineV2, Open, OpenV2, ResourceControl, Table, Terminate, TypeControl,
+};
+use resource_abi::{
+    Handle, SET_ENVIRONMENT, STARTUP, STARTUP_EX, SetEnvironment, Startup, StartupEx, VERSION_1, VERSION_2, VERSION_3,
+    VERSION_4,
+};
+use std::ffi::CStr;
+use std::ptr::{null, null_mut};
+
+/// Why a library cannot be used.
+pub(crate) struct Refusal {
+    pub(crate) code: Win32Code,
+    pub(crate) message: String,
+}
+
+pub(crate) struct Library {
+    pub(crate) type_name: Vec<u16>,
+    pub(crate) functions: Functions,
+    pub(crate) set_environment: Option<SetEnvironment>,
+    /// `None` when the library is not linked with libclusapi.
+    pub(crate) cluster: Option<Cluster>,
+}
+
+/// The functions of a table. What differs between the versions is an alternative.
+#[derive(Clone, Copy)]
+pub(crate) struct Functions {
+    pub(crate) open: Either<Open, OpenV2>,
+    pub(crate) close: Close,
+    pub(crate) online: Either<Online, OnlineV2>,
+    pub(crate) offline: Either<Offline, OfflineV2>,
+    pub(crate) terminate: Terminate,
+    pub(crate) looks_alive: Alive,
+    pub(crate) is_alive: Alive,
+    pub(crate) cancel: Option<Cancel>,
+    /// `None`: everything by default.
+    pub(crate) resource_control: Option<Either<ResourceControl, BeginResourceControl>>,
+    pub(crate) type_control: Option<Either<TypeControl, BeginTypeControl>>,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum Either<First, Later> {
+    First(First),
+    Later(Later),
+}
+
+impl Library {
+    /// Loads the file, asks it for its table, and tells the type that it starts.
+    pub(crate) fn load(load: &Load) -> Result<Library, Refusal> {
+        // SAFETY: the library's own initializers run, for which it is loaded.
+        let file = unsafe { File::open(Some(load.path.as_str()), RTLD_NOW | RTLD_LOCAL) }.map_err(|error| {
+            let message = format!("the library {} cannot be loaded: {}", load.path, reason(&error));
+            Refusal { code: Win32Code::ERROR_FILE_NOT_FOUND, message }
+        })?;
+        let type_name = message::units(&load.type_name);
+        let functions = functions(&file, &type_name).map_err(|refusal| {
+            let message = format!("the library {} cannot be used: {}", load.path, refusal.message);
+            Refusal { message, ..refusal }
+        })?;
+        let set_environment = export::<SetEnvironment>(&file, SET_ENVIRONMENT);
+        let cluster = Cluster::of(&file, &load.socket);
+        // Its code is used until the process ends.
+        std::mem::forget(file);
+        let library = Library { type_name, functions, set_environment, cluster };
+        // The cluster runs already. What the library answers changes nothing.
+        for code in [RESOURCE_TYPE_STARTING_PHASE1, RESOURCE_TYPE_STARTING_PHASE2] {
+            control::tell_type(&library, code);
+        }
+        Ok(library)
+    }
+}
+
+/// What the loader says, without this program's words around it.
+fn reason(error: &libloading::Error) -> String {
+    std::error::Error::source(error).map_or_else(|| error.to_string(), ToString::to_string)
+}
+
+/// An exported function of the library, or of those that it is linked with.
+pub(crate) fn export<Function: Copy>(file: &File, name: &CStr) -> Option<Function> {
+    // SAFETY: a library that exports the name gives it the type that the contract has for it.
+    unsafe { file.get::<Option<Function>>(name) }.ok().and_then(|function| *function)
+}
+
+/// Calls `StartupEx`, or `Startup` where there is no other.
+fn functions(file: &File, type_name: &[u16]) -> Result<Functions, Refusal> {
+    let mut table: *const Head = null();
+    let code = if let Some(startup) = export::<StartupEx>(file, STARTUP_EX) {
+        // SAFETY: as the contract has it; the callbacks are static.
+        unsafe { startup(type_name.as_ptr(), VERSION_1, VERSION_4, &raw const CALLBACKS, &raw mut table) }
+    } else if let Some(startup) = export::<Startup>(file, STARTUP) {
+        // SAFETY: as above.
+        unsafe {
+            startup(type_name.as_ptr(), VERSION_1, VERSION_1, set_resource_status, quorate_log_event, &raw mut table)
+        }
+    } else {
+        let message = "it exports neither StartupEx nor Startup, so it is no resource library".into();
+        return Err(Refusal { code: Win32Code::ERROR_INVALID_DATA, message });
+    };
+    if code != 0 {
+        let code = Win32Code(code);
+        return Err(Refusal { code, message: format!("its startup function answered {code}") });
+    }
+    // SAFETY: null, or the table that the library just gave, which stays.
+    unsafe { read_table(table) }.map_err(|message| Refusal { code: Win32Code::ERROR_REVISION_MISMATCH, message })
+}
+
+/// # Safety
+/// Null, or a table of the version and size that it says.
+unsafe fn read_table(table: *const Head) -> Result<Functions, String> {
+    if table.is_null() {
+        return Err("it gave no table of functions".into());
+    }
+    // SAFETY: the caller's promise, for each line; the size is compared before the functions are read.
+    unsafe {
+        match (*table).version {
+            VERSION_1 => functions_v1(checked(table)?),
+            VERSION_2 => functions_v2(checked(table)?),
+            VERSION_3 => functions_v3(checked(table)?),
+            VERSION_4 => functions_v4(checked(table)?),
+            other => Err(format!("its table of functions has version {other:#x}, which was not offered")),
+        }
+    }
+}
+
+/// # Safety
+/// As [`read_table`].
+unsafe fn checked<'a, Functions>(table: *const Head) -> Result<&'a Functions, String> {
+    // SAFETY: the caller's promise.
+    let size = unsafe { (*table).size } as usize;
+    if size != size_of::<Functions>() {
+        let right = size_of::<Functions>();
+        return Err(format!("its table of functions says that it has {size} bytes, and its version has {right}"));
+    }
+    // SAFETY: as above.
+    Ok(unsafe { &(*table.cast::<Table<Functions>>()).functions })
+}
+
+fn needed<Function>(function: Option<Function>, name: &str) -> Result<Function, String> {
+    function.ok_or_else(|| format!("its table of functions has no {name}"))
+}
+
+/// How a version's table is read; what is not named is the same in all of them.
+macro_rules! versions {
+    ($($read:ident: $of:ident, $entries:ident, $cancel:ident $resource_control:ident $type_control:ident;)*) => {$(
+        fn $read(of: &$of) -> Result<Functions, String> {
+            Ok(Functions {
+                open: Either::$entries(needed(of.open, "Open")?),
+                close: needed(of.close, "Close")?,
+                online: Either::$entries(needed(of.online, "Online")?),
+                offline: Either::$entries(needed(of.offline, "Offline")?),
+                terminate: needed(of.terminate, "Terminate")?,
+                looks_alive: needed(of.looks_alive, "LooksAlive")?,
+                is_alive: needed(of.is_alive, "IsAlive")?,
+                cancel: versions!(@$cancel of),
+                resource_control: versions!(@$resource_control of),
+                type_control: versions!(@$type_control of),
+            })
+        }
+    )*};
+    (@never_cancelled $of:ident) => { None };
+    (@cancel $of:ident) => { $of.cancel };
+    (@resource_control $of:ident) => { $of.resource_control.map(Either::First) };
+    (@type_control $of:ident) => { $of.type_control.map(Either::First) };
+    (@begin_resource_control $of:ident) => { $of.begin_resource_control.map(Either::Later) };
+    (@begin_type_control $of:ident) => { $of.begin_type_control.map(Either::Later) };
+}
+
+versions! {
+    functions_v1: FunctionsV1, First, never_cancelled resource_control type_control;
+    functions_v2: FunctionsV2, Later, cancel resource_control type_control;
+    functions_v3: FunctionsV3, Later, cancel begin_resource_control begin_type_control;
+    functions_v4: FunctionsV4, Later, cancel begin_resource_control begin_type_control;
+}
+
+impl Functions {
+    /// # Safety
+    /// Name and key live until `close`.
+    pub(crate) unsafe fn open(&self, name: *const u16, key: Handle, handle: Handle) -> Handle {
+        // SAFETY: the caller's promise.
+        unsafe {
+            match self.open {
+                Either::First(open) => open(name, key, handle),
+                Either::Later(open) => open(name, key, handle, 0),
+            }
+        }
+    }
+
+    /// With the event that tells of a failure, or null.
+    ///
+    /// # Safety
+    /// The resource is open.
+    pub(crate) unsafe fn online(&self, resource: Handle) -> (u32, Handle) {
+        let mut event = null_mut();
+        // SAFETY: the caller's promise.
+        let code = unsafe {
+            match self.online {
+                Either::First(online) => online(resource, &raw mut event),
+                Either::Later(online) => online(resource, &raw mut event, 0, null(), 0, 0),
+            }
+        };
+        (code, event)
+    }
+
+    /// # Safety
+    /// The resource is open.
+    pub(crate) unsafe fn offline(&self, resource: Handle) -> u32 {
+        // SAFETY: the caller's promise.
+        unsafe {
+            match self.offline {
+                Either::First(offline) => offline(resource),
+                Either::Later(offline) => offline(resource, null(), 0, null(), 0, 0),
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(size: u32, version: u32) -> Result<Functions, String> {
+        let of = FunctionsV1 {
+            open: None,
+            close: None,
+            online: None,
+            offline: None,
+            terminate: None,
+            looks_alive: None,
+            is_alive: None,
+            arbitrate: None,
+            release: None,
+            resource_control: None,
+            type_control: None,
+        };
+        let table = Table { head: Head { size, version }, functions: of };
+        // SAFETY: a whole table.
+        unsafe { read_table((&raw const table).cast()) }
+    }
+
+    #[test]
+    fn a_table_that_cannot_be_used_is_refused_with_the_reason() {
+        let told = |read: Result<Functions, String>| read.err().expect("refused");
+        // SAFETY: null is allowed.
+        assert_eq!(told(unsafe { read_table(null()) }), "it gave no table of functions");
+        assert!(told(read(88, 0x500)).contains("version 0x500"));
+        assert!(told(read(80, VERSION_1)).contains("has 80 bytes"));
+        assert_eq!(told(read(88, VERSION_1)), "its table of functions has no Open");
+    }
+}

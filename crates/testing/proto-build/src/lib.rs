@@ -1,0 +1,52 @@
+//! Makes Rust of the protobuf schemas. What it makes is in the repository, beside the crates' own code, so that a build of the
+//! project does not compile a compiler first; `./fix` writes it, and a test holds that it is what the schemas say.
+//!
+//! The schemas are compiled with protox, so that protoc need not be installed.
+
+use std::error::Error;
+use std::path::Path;
+
+/// A crate with schemas in `proto/`, and the packages of which another crate has the types.
+pub struct Schemas {
+    pub package: &'static str,
+    pub known: &'static [(&'static str, &'static str)],
+}
+
+const LOG: (&str, &str) = (".quorate.log.v1", "::proto::log");
+
+pub const ALL: &[Schemas] = &[
+    Schemas { package: "proto", known: &[] },
+    Schemas { package: "wire/host-proto", known: &[LOG] },
+    Schemas { package: "wire/peer-proto", known: &[LOG, (".quorate.client.v1", "::proto::client")] },
+    Schemas { package: "wire/store-proto", known: &[LOG, (".quorate.hive.v1", "::proto::hive")] },
+];
+
+/// Writes what the schemas of a crate become into a folder. `crates`: where all of them are.
+pub fn generate(crates: &Path, schemas: &Schemas, into: &Path) -> Result<(), Box<dyn Error>> {
+    let own = crates.join(schemas.package).join("proto");
+    // Those of the client API, for a crate beside it.
+    let shared = crates.join("proto/proto");
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(&own)? {
+        let path = entry?.path();
+        if path.extension().is_some_and(|extension| extension == "proto") {
+            files.push(path);
+        }
+    }
+    files.sort();
+    let mut descriptors = protox::compile(&files, [&own, &shared])?;
+    let is_own = |name: &str| files.iter().any(|file| file.file_name() == Path::new(name).file_name());
+    for file in &mut descriptors.file {
+        if !is_own(file.name()) {
+            file.service.clear();
+        }
+    }
+    // A map is written in the order of its keys: a state has the same bytes on every node.
+    let mut builder = tonic_prost_build::configure().bytes(".").btree_map(".").build_transport(false);
+    builder = builder.include_file("generated.rs").out_dir(into);
+    for (package, path) in schemas.known {
+        builder = builder.extern_path(*package, *path);
+    }
+    builder.compile_fds(descriptors)?;
+    Ok(())
+}

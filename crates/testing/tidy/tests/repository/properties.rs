@@ -1,0 +1,72 @@
+//! docs/properties.md is made from the property tables: `UPDATE_DOCS=1` writes it.
+
+use model::ObjectKind;
+use model::fold;
+use model::property::{Access, Property, Range, Syntax, check, default_value, markdown, table};
+use resource_types::BUILT_IN_TYPES;
+use std::fmt::Write;
+
+fn every_table() -> impl Iterator<Item = (&'static str, &'static [Property])> {
+    let common = ObjectKind::ALL.into_iter().map(|kind| (kind.name(), table(kind)));
+    let private = BUILT_IN_TYPES
+        .iter()
+        .flat_map(|built_in| [built_in.private, built_in.optional].map(|table| (built_in.name, table)));
+    common.chain(private)
+}
+
+#[test]
+fn every_row_is_sound() {
+    for (owner, table) in every_table() {
+        let folded: Vec<_> = table.iter().map(|property| fold::fold(property.name)).collect();
+        let mut sorted = folded.clone();
+        sorted.sort();
+        sorted.dedup();
+        assert_eq!(folded.len(), sorted.len(), "{owner}: a name stands twice");
+        for property in table {
+            let name = property.name;
+            let default = default_value(property);
+            assert_eq!(default.type_name(), property.syntax.value_type_name(), "{owner} {name}");
+            assert!(
+                !property.meaning.is_empty()
+                    && (1..=u32::from(model::level::THIS_PROGRAM.highest.level)).contains(&property.level),
+                "{owner} {name}"
+            );
+            let settable = Property { access: Access::ReadWrite, ..*property };
+            assert_eq!(check(&settable, &default), Ok(()), "{owner} {name}: the default is out of range");
+            assert!(
+                matches!(property.syntax, Syntax::Dword | Syntax::Qword) || property.range == Range::Any,
+                "{owner} {name}"
+            );
+        }
+    }
+}
+
+#[test]
+fn tables_are_in_the_order_of_their_names() {
+    for (owner, table) in every_table() {
+        let names: Vec<String> = table.iter().map(|property| property.name.to_lowercase()).collect();
+        assert!(names.is_sorted(), "{owner}");
+    }
+}
+
+#[test]
+fn the_page_of_properties_is_what_the_tables_say() {
+    let mut page = String::from(
+        "# Properties\n\nMade from the tables in `crates/model/src/property/` and `crates/resources/resource-types/src/types/`; change those, then run `./fix`. The same tables check \
+         values and make\nthe help of `quorate ... set`. Set one with `quorate group set NAME Property=value`.\n",
+    );
+    for kind in ObjectKind::ALL {
+        let _ = write!(page, "\n## {}\n\n{}", kind.name(), markdown(table(kind)));
+    }
+    for built_in in BUILT_IN_TYPES {
+        let mut properties: Vec<Property> = built_in.properties().copied().collect();
+        properties.sort_by_key(|property| property.name.to_lowercase());
+        let _ = write!(page, "\n## Private properties of {}\n\n{}", built_in.name, markdown(&properties));
+    }
+    let path = tidy::root().join("docs/properties.md");
+    if std::env::var_os("UPDATE_DOCS").is_some() {
+        std::fs::write(&path, &page).expect("the page can be written");
+    }
+    let written = std::fs::read_to_string(&path).unwrap_or_default();
+    assert!(written == page, "docs/properties.md is not made of these tables; ./fix writes it");
+}

@@ -1,0 +1,122 @@
+# shellcheck shell=dash
+# shellcheck source=system-tests/storage-guest/cluster.sh
+# Three nodes of Quorate, one disk, and an application that writes to it without a pause, while it is moved, and its owner is frozen, cut off,
+# and loses its path. Runs in the guest. The last line of a good run is "ALL PASSED".
+. /cluster.sh
+
+# The application goes on, on another node than before.
+goes_on() {
+    await 180 "the group is online on another node than $1" is_online DB != "$1"
+    await 60 "the application writes there" has_taken_more "$(taken)"
+    say "online on $(owner DB)"
+}
+
+# An earlier owner is a member again, and has let the disk go before.
+rejoins() {
+    await 180 "$1 has joined again" is_up "$1"
+    on "${1#n}" grep -q ' /srv/data ' /proc/self/mountinfo && fail "the disk is still mounted on $1"
+    return 0
+}
+
+# The bytes on the disk, read by a node past its cache.
+content() { dd "if=/dev/$(path_of "${1#n}")" bs=1M iflag=direct 2>/dev/null | cksum; }
+
+mkdir -p /q
+mv /quorate /usr/bin/quorate
+begin "the program is tried in the guest"
+quorate --version || fail "it does not run: it was built for another system than Debian 12"
+begin "the disk is made, with a path for each node"
+disk
+nodes
+
+form 1000
+
+begin "the commands of docs/disks.md are typed, which also make the file system"
+ask group list >/dev/null
+QUORATE_CLUSTER=/q/n$(cat /q/good)/quorate.sock python3 /page.py /disks.md "$id" "/dev/$(path_of 1)" || fail "the last command above is wrong"
+
+begin "the disk is added for an application"
+must group create DB
+must disk add "$id" --group DB --mount /srv/data --name disk
+# All nodes are one kernel here, which mounts no file system twice under the same id.
+must resource set disk MountOptions=nouuid
+must resource create writer --group DB --type "Generic Application"
+must resource set writer CommandLine="/usr/bin/python3 /blocks.py write" CurrentDirectory=/
+must resource depend writer --add disk
+must group online DB
+await 60 "the application writes" has_taken_more 0
+
+begin "the group is moved"
+first=$(owner DB)
+must group move DB
+goes_on "$first"
+
+begin "a container has the disk's folder: the disk moves, and the container can write nothing there"
+first=$(owner DB)
+on "${first#n}" unshare --mount --propagation private sh -c 'echo $$ >/q/idle-container && exec sleep 100000' &
+await 30 "the container runs" test -s /q/idle-container
+must group move DB
+goes_on "$first"
+! nsenter --mount="/proc/$(cat /q/idle-container)/ns/mnt" touch /srv/data/late 2>/dev/null || fail "the container has written"
+kill "$(cat /q/idle-container)"
+
+begin "a container works in the disk's folder: the disk stays on its node until the container has ended"
+first=$(owner DB)
+on "${first#n}" unshare --mount --propagation private sh -c 'cd /srv/data && echo $$ >/q/container && exec sleep 100000' &
+await 30 "the container runs" test -s /q/container
+must --no-wait group move DB
+names_container() { ask resource log disk | grep -q "mount namespace of sleep ($(cat /q/container))"; }
+await 60 "the container is named" names_container
+[ "$(owner DB)" = "$first" ] || fail "the disk has left a node that still has it mounted"
+kill "$(cat /q/container)"
+goes_on "$first"
+
+begin "everything on its owner is frozen, and its kernel has not written all that it has"
+first=$(owner DB)
+# As if the kernel were frozen too.
+echo 0 >/proc/sys/vm/dirty_writeback_centisecs
+echo 720000 >/proc/sys/fs/xfs/xfssyncd_centisecs
+on "${first#n}" dd if=/dev/urandom of=/srv/data/cached bs=64k count=100 2>/dev/null
+signal -STOP "$first"
+goes_on "$first"
+
+begin "the frozen owner is thawed while the disk is offline, and has to find out that it is no owner"
+second=$(owner DB)
+must group offline DB
+before=$(content "$second")
+signal -CONT "$first"
+rejoins "$first"
+[ "$(content "$second")" = "$before" ] || fail "$first has written to a disk that it did not own"
+echo 500 >/proc/sys/vm/dirty_writeback_centisecs
+must group online DB
+await 60 "the application writes" has_taken_more "$(taken)"
+
+begin "its owner is cut off from the others, and not from the disk"
+first=$(owner DB)
+cut_off_node "$first"
+goes_on "$first"
+ip link set "v${first#n}" up
+rejoins "$first"
+
+begin "with all nodes back, the reservation ends when the disk goes offline"
+# Also that of a disk with a change that waits for its next start.
+must resource set disk MountOptions=nouuid,noatime
+must group offline DB
+[ "$(ask -o json disk list | member reserved_by)" = null ] || fail "it is still reserved"
+must group online DB
+
+begin "its owner loses the path to the disk"
+first=$(owner DB)
+"${BUS}_disconnect" "${first#n}"
+goes_on "$first"
+
+begin "all that the disk has taken is read on another node"
+must resource offline writer
+# The third node: neither its owner nor the one without a path.
+third=$(printf 'n1\nn2\nn3\n' | grep -vx -e "$first" -e "$(owner DB)")
+must group move DB "$third"
+# The group counts as offline without its application, so its state does not tell.
+must resource online disk
+on "${third#n}" python3 /blocks.py check || fail "blocks are lost or wrong"
+must group offline DB
+say "ALL PASSED"
