@@ -14,10 +14,10 @@ fn main() {
     println!("cargo:rustc-cdylib-link-arg=-Wl,-soname,{SONAME}");
     let out = PathBuf::from(std::env::var_os("OUT_DIR").expect("cargo sets it"));
     let generated = generate(&out.join("metadata.rs"));
-    let (types, functions) = take_apart(&generated);
+    let (types, functions) = split_declarations(&generated);
     let layouts = layouts(&types);
     std::fs::write(out.join("sys.rs"), types + &layouts).expect("cargo's folder can be written");
-    std::fs::write(out.join("functions.rs"), listed(&functions)).expect("cargo's folder can be written");
+    std::fs::write(out.join("functions.rs"), function_tables(&functions)).expect("cargo's folder can be written");
     std::fs::write(out.join("bare_calls.rs"), bare_calls(&functions)).expect("cargo's folder can be written");
 }
 
@@ -34,11 +34,11 @@ fn generate(file: &Path) -> String {
 
 /// Name, size and alignment of every structure, for the header's assertions.
 fn layouts(types: &str) -> String {
-    let words: Vec<&str> = types.split_whitespace().collect();
-    let named = words.windows(3).filter(|words| words[0] == "pub" && ["struct", "union"].contains(&words[1]));
+    let tokens: Vec<&str> = types.split_whitespace().collect();
+    let named = tokens.windows(3).filter(|tokens| tokens[0] == "pub" && ["struct", "union"].contains(&tokens[1]));
     let rows: String = named
-        .map(|words| {
-            let name = words[2].trim_end_matches('{');
+        .map(|tokens| {
+            let name = tokens[2].trim_end_matches('{');
             format!("({name:?}, size_of::<{name}>(), align_of::<{name}>()),")
         })
         .collect();
@@ -58,20 +58,20 @@ struct Function<'a> {
 }
 
 /// The declarations, which would only be in the way of the definitions, apart from the rest.
-fn take_apart(generated: &str) -> (String, Vec<Function<'_>>) {
+fn split_declarations(generated: &str) -> (String, Vec<Function<'_>>) {
     let mut parts = generated.split("windows_link::link!(");
     let mut types = parts.next().expect("a split has a first part").to_owned();
     let mut functions = Vec::new();
     for part in parts {
         let (declaration, rest) = part.split_once(");").expect("a declaration ends");
         types.push_str(rest);
-        functions.push(read(declaration));
+        functions.push(parse_declaration(declaration));
     }
     (types, functions)
 }
 
 /// `"clusapi.dll" "system" fn Name(argument : Type) -> Result`
-fn read(declaration: &str) -> Function<'_> {
+fn parse_declaration(declaration: &str) -> Function<'_> {
     let mut quoted = declaration.split('"');
     let library = quoted.nth(1).expect("a library").trim_end_matches(".dll");
     let (_, signature) = declaration.split_once(" fn ").expect("a function");
@@ -80,7 +80,7 @@ fn read(declaration: &str) -> Function<'_> {
     Function { library, name, arguments, result: result.trim().trim_start_matches("->").trim() }
 }
 
-fn listed(functions: &[Function<'_>]) -> String {
+fn function_tables(functions: &[Function<'_>]) -> String {
     let own = functions.iter().filter(|function| !["kernel32", "advapi32"].contains(&function.library));
     let names: String = own.map(|Function { library, name, .. }| format!("({name:?}, {library:?}),")).collect();
     let declared = |function: &Function<'_>| {
@@ -105,16 +105,16 @@ fn bare_calls(functions: &[Function<'_>]) -> String {
         let arguments: Vec<(&str, &str)> = arguments
             .split(',')
             .filter_map(|one| one.split_once(':'))
-            .map(|(of, kind)| (of.trim(), kind.trim()))
+            .map(|(ty, kind)| (ty.trim(), kind.trim()))
             .collect();
-        let kinds: Vec<&str> = arguments.iter().map(|(_, of)| *of).filter(|of| is_handle(of)).collect();
+        let kinds: Vec<&str> = arguments.iter().map(|(_, ty)| *ty).filter(|ty| is_handle(ty)).collect();
         let call = |values: &[String]| format!("{{ let _ = bare; unsafe {{ {name}({}) }}; }}", values.join(", "));
         let values: Vec<String> = arguments.iter().map(|argument| bare_value(*argument)).collect();
         let row = call(&values);
         writeln!(bare, "BareCall {{ name: {name:?}, kinds: &{kinds:?}, call: |bare| {row} }},")
             .expect("a String takes all");
-        for text in texts_written(&arguments) {
-            let row = call(&values_around_a_text(&arguments, text));
+        for text in output_strings(&arguments) {
+            let row = call(&arguments_for_output(&arguments, text));
             let argument = arguments[text].0;
             writeln!(
                 writing,
@@ -131,8 +131,8 @@ fn bare_calls(functions: &[Function<'_>]) -> String {
 }
 
 /// What stands for an argument of a bare call.
-fn bare_value((name, of): (&str, &str)) -> String {
-    match of {
+fn bare_value((name, ty): (&str, &str)) -> String {
+    match ty {
         kind if is_handle(kind) => format!("bare.handle({kind:?}) as _"),
         "PCWSTR" => format!("bare.text({name:?})"),
         "u32" => "bare.number".to_owned(),
@@ -141,21 +141,21 @@ fn bare_value((name, of): (&str, &str)) -> String {
 }
 
 /// The places of the buffers for text that have a length behind them.
-fn texts_written(arguments: &[(&str, &str)]) -> Vec<usize> {
+fn output_strings(arguments: &[(&str, &str)]) -> Vec<usize> {
     let pairs = arguments.windows(2).enumerate();
-    pairs.filter(|(_, pair)| pair[0].1 == "PWSTR" && pair[1].1 == "*mut u32").map(|(place, _)| place).collect()
+    pairs.filter(|(_, pair)| pair[0].1 == "PWSTR" && pair[1].1 == "*mut u32").map(|(index, _)| index).collect()
 }
 
 /// The arguments of a call that wants one of the texts that a function writes, and of the others the length alone.
-fn values_around_a_text(arguments: &[(&str, &str)], text: usize) -> Vec<String> {
-    let value = |(place, argument): (usize, &(&str, &str))| {
+fn arguments_for_output(arguments: &[(&str, &str)], text: usize) -> Vec<String> {
+    let value = |(index, argument): (usize, &(&str, &str))| {
         match argument.1 {
-            _ if place == text => "buffer".to_owned(),
-            _ if place == text + 1 => "length".to_owned(),
+            _ if index == text => "buffer".to_owned(),
+            _ if index == text + 1 => "length".to_owned(),
             "PWSTR" | "*mut u8" => "core::ptr::null_mut()".to_owned(),
             // It would have to say its size.
             "*mut CLUSTERVERSIONINFO" => "core::ptr::null_mut()".to_owned(),
-            of if of.starts_with("*mut ") => "(&mut [0_u64; 64]).as_mut_ptr().cast()".to_owned(),
+            ty if ty.starts_with("*mut ") => "(&mut [0_u64; 64]).as_mut_ptr().cast()".to_owned(),
             _ => bare_value(*argument),
         }
     };

@@ -30,10 +30,14 @@ fn aliases(bindings: &str) -> String {
     let constants = bindings.split("pub const ").skip(1).filter_map(|rest| rest.split_once(':'));
     let changes = constants.filter_map(|(name, rest)| {
         let kind = rest.split(['=', ';']).next()?.trim();
-        let of = kind.strip_prefix("CLUSTER_CHANGE_")?.strip_suffix("_V2")?;
-        let what =
-            name.trim().strip_prefix("CLUSTER_CHANGE_")?.strip_prefix(of)?.strip_prefix('_')?.strip_suffix("_V2")?;
-        Some(format!("pub const {kind}_{what}: {kind} = {};\n", name.trim()))
+        let object = kind.strip_prefix("CLUSTER_CHANGE_")?.strip_suffix("_V2")?;
+        let change = name
+            .trim()
+            .strip_prefix("CLUSTER_CHANGE_")?
+            .strip_prefix(object)?
+            .strip_prefix('_')?
+            .strip_suffix("_V2")?;
+        Some(format!("pub const {kind}_{change}: {kind} = {};\n", name.trim()))
     });
     changes.collect()
 }

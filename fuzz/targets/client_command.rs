@@ -30,7 +30,7 @@ static FORMED: LazyLock<State> = LazyLock::new(|| {
             cluster_group: GroupId(Guid([2; 16])),
             available_storage: GroupId(Guid([3; 16])),
             cluster_name_resource: ResourceId(Guid([4; 16])),
-            version: model::level::THIS_PROGRAM.highest,
+            version: model::level::SUPPORTED_VERSIONS.highest,
         }),
     );
     state

@@ -5,9 +5,9 @@
 
 use cluster_state::State;
 use cluster_state::command::{Entry, Form, LogCommand, NewNode};
-use config_file::{difference, export, wanted};
+use config_file::{difference, export, desired_config};
 use libfuzzer_sys::fuzz_target;
-use model::{ClusterTime, GroupId, Guid, Hive, NodeId, ResourceId, WallTime, saved_text};
+use model::{ClusterTime, GroupId, Guid, Hive, NodeId, ResourceId, WallTime, text_encoding};
 use std::sync::LazyLock;
 
 static PRESENT: LazyLock<Hive> = LazyLock::new(|| {
@@ -24,7 +24,7 @@ static PRESENT: LazyLock<Hive> = LazyLock::new(|| {
         cluster_group: GroupId(Guid([2; 16])),
         available_storage: GroupId(Guid([3; 16])),
         cluster_name_resource: ResourceId(Guid([4; 16])),
-        version: model::level::THIS_PROGRAM.highest,
+        version: model::level::SUPPORTED_VERSIONS.highest,
     });
     let (time, wall) = (ClusterTime(1), WallTime(1));
     let entry = Entry { time, wall, zone_offset_s: 0, request: None, asked_ms_ago: 0, reason: None, requester: None, command };

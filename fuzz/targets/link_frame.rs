@@ -13,8 +13,8 @@ const HEADERS: [u8; 42] = {
 };
 
 fuzz_target!(|data: &[u8]| {
-    ip_address::says_something(data);
+    ip_address::is_address_claim(data);
     let number = data.get(4..8).and_then(|number| number.try_into().ok()).map_or(0, u32::from_be_bytes);
-    ip_address::is_dhcp_answer(data, number);
-    ip_address::is_dhcp_answer(&[&HEADERS, data].concat(), number);
+    ip_address::is_dhcp_reply(data, number);
+    ip_address::is_dhcp_reply(&[&HEADERS, data].concat(), number);
 });

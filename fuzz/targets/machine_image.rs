@@ -3,7 +3,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resource_types::machine_image::{Format, judge};
+use resource_types::types::virtual_machine::disk_image::{Format, judge};
 
 fuzz_target!(|header: &[u8]| {
     assert!(!matches!(judge("a.raw", header), Ok(Format::Qcow2(_))));

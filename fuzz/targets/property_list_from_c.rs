@@ -4,15 +4,15 @@
 
 #![no_main]
 
-use clusapi::cursor::*;
-use clusapi::find::*;
-use clusapi::parameter_block::*;
-use clusapi::private_properties::ResUtilVerifyPrivatePropertyList;
-use clusapi::property::{changes, instructions};
-use clusapi::property_table::ResUtilVerifyPropertyTable;
-use clusapi::property_table::told::append;
+use clusapi::properties::cursor::*;
+use clusapi::properties::find::*;
+use clusapi::properties::parameter_block::*;
+use clusapi::properties::private_properties::ResUtilVerifyPrivatePropertyList;
+use clusapi::properties::encoding::{changes, instructions};
+use clusapi::properties::property_table::ResUtilVerifyPropertyTable;
+use clusapi::properties::property_table::output::append;
 use clusapi::sys::*;
-use clusapi::system::quorate_LocalFree;
+use clusapi::win32::system::quorate_LocalFree;
 use libfuzzer_sys::fuzz_target;
 use model::property_list::decode_property_list;
 use std::ptr::{null, null_mut};

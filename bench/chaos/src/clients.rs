@@ -1,6 +1,6 @@
 //! Clients that read, write, and write under a condition all the time, and note what they were told.
 
-use crate::history::{Operation, Record, Records, Value};
+use crate::linearizability::{Operation, Record, Records, Value};
 use client::{BatchStep, Client, Endpoint, Refusal, Value as Stored, Win32Code};
 use std::cell::{Cell, RefCell};
 use std::path::PathBuf;
@@ -14,118 +14,129 @@ use tokio::time::sleep;
 /// The key that all values are in.
 pub const KEY: &str = "Chaos";
 /// How long a client waits for an answer before it calls the outcome unknown.
-const PATIENCE: Duration = Duration::from_secs(3);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 const PAUSE_MS: std::ops::Range<u64> = 5..100;
 /// Names written at one time.
 const NAMES: usize = 3;
 /// After this long other names are written: the checker needs short histories.
-const CHAPTER: Duration = Duration::from_secs(4);
+const NAME_ROTATION: Duration = Duration::from_secs(4);
 /// Besides those of one node each, clients that go on to the next node when theirs does not answer.
-const ROAMING: usize = 2;
+const ROAMING_CLIENTS: usize = 2;
 
 /// What all clients share.
-struct Book {
-    begun: Instant,
-    moments: Cell<usize>,
+struct Recorder {
+    started_at: Instant,
+    clock: Cell<usize>,
     records: RefCell<Records>,
 }
 
-impl Book {
-    fn moment(&self) -> usize {
-        self.moments.replace(self.moments.get() + 1)
+impl Recorder {
+    fn tick(&self) -> usize {
+        self.clock.replace(self.clock.get() + 1)
     }
 }
 
 /// Works until told to stop.
 pub fn run(sockets: &[PathBuf], seed: u64, stop: &Arc<AtomicBool>) -> Records {
-    let book = Rc::new(Book { begun: Instant::now(), moments: Cell::new(1), records: RefCell::default() });
+    let recorder = Rc::new(Recorder { started_at: Instant::now(), clock: Cell::new(1), records: RefCell::default() });
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime can be made");
-    let own = sockets.iter().map(Endpoint::unix);
-    let roaming = (0..ROAMING).filter_map(|first| {
+    let fixed = sockets.iter().map(Endpoint::unix);
+    let roaming = (0..ROAMING_CLIENTS).filter_map(|first| {
         let from_there = sockets.iter().cycle().skip(first).take(sockets.len()).map(Endpoint::unix);
         from_there.reduce(Endpoint::or)
     });
     LocalSet::new().block_on(&runtime, async {
         let mut clients = JoinSet::new();
-        for (number, endpoint) in own.chain(roaming).enumerate() {
-            let chance = fastrand::Rng::with_seed(seed.wrapping_add(number as u64));
-            clients.spawn_local(one(Rc::clone(&book), number, endpoint, chance, Arc::clone(stop)));
+        for (number, endpoint) in fixed.chain(roaming).enumerate() {
+            let rng = fastrand::Rng::with_seed(seed.wrapping_add(number as u64));
+            clients.spawn_local(run_client(Rc::clone(&recorder), number, endpoint, rng, Arc::clone(stop)));
         }
         clients.join_all().await
     });
-    book.records.take()
+    recorder.records.take()
 }
 
-async fn one(book: Rc<Book>, number: usize, endpoint: Endpoint, mut chance: fastrand::Rng, stop: Arc<AtomicBool>) {
+async fn run_client(
+    recorder: Rc<Recorder>,
+    number: usize,
+    endpoint: Endpoint,
+    mut rng: fastrand::Rng,
+    stop: Arc<AtomicBool>,
+) {
     let mut connected = None;
     // What this client believes to be there, for its conditions.
-    let mut believed = (String::new(), 0);
+    let mut last_seen = (String::new(), 0);
     let mut is_answered = true;
     while !stop.load(Ordering::Relaxed) {
-        sleep(Duration::from_millis(chance.u64(PAUSE_MS))).await;
+        sleep(Duration::from_millis(rng.u64(PAUSE_MS))).await;
         if connected.is_none() {
-            connected = Client::connect(&endpoint).await.ok().map(|client| client.with_request_timeout(PATIENCE));
+            connected =
+                Client::connect(&endpoint).await.ok().map(|client| client.with_request_timeout(REQUEST_TIMEOUT));
         }
         let Some(client) = &connected else { continue };
-        let chapter = book.begun.elapsed().as_secs() / CHAPTER.as_secs();
-        let name = format!("{chapter}-{}", chance.usize(0..NAMES));
-        let known = if believed.0 == name { believed.1 } else { 0 };
-        let called = book.moment();
+        let generation = recorder.started_at.elapsed().as_secs() / NAME_ROTATION.as_secs();
+        let name = format!("{generation}-{}", rng.usize(0..NAMES));
+        let known = if last_seen.0 == name { last_seen.1 } else { 0 };
+        let called_at = recorder.tick();
         // Its first word after an unknown outcome is a question: of a node that is gone only few outcomes are left open.
-        let choice = if is_answered { chance.u8(0..4) } else { 0 };
-        let asked = match choice {
+        let choice = if is_answered { rng.u8(0..4) } else { 0 };
+        let request = match choice {
             0 | 1 => Operation::Read(0),
-            2 => Operation::Write(called as Value),
-            _ => Operation::Exchange { from: known, to: called as Value, done: None },
+            2 => Operation::Write(called_at as Value),
+            _ => Operation::CompareAndSwap { from: known, to: called_at as Value, swapped: None },
         };
-        let told = perform(client, &name, asked).await;
-        is_answered = told.is_some();
-        believed = (name.clone(), told.map_or(0, seen));
-        let record =
-            Record { client: number, operation: told.unwrap_or(asked), called, answered: told.map(|_| book.moment()) };
-        book.records.borrow_mut().add(&name, record);
+        let response = execute(client, &name, request).await;
+        is_answered = response.is_some();
+        last_seen = (name.clone(), response.map_or(0, observed_value));
+        let record = Record {
+            client: number,
+            operation: response.unwrap_or(request),
+            called_at,
+            returned_at: response.map(|_| recorder.tick()),
+        };
+        recorder.records.borrow_mut().add(&name, record);
     }
 }
 
 /// The value that was there after the operation, as far as the answer tells.
-fn seen(operation: Operation) -> Value {
+fn observed_value(operation: Operation) -> Value {
     match operation {
         Operation::Read(value) | Operation::Write(value) => value,
-        Operation::Exchange { to, done: Some(true), .. } => to,
-        Operation::Exchange { .. } => 0,
+        Operation::CompareAndSwap { to, swapped: Some(true), .. } => to,
+        Operation::CompareAndSwap { .. } => 0,
     }
 }
 
 /// The operation with what was answered; nothing when the outcome is not known.
-async fn perform(client: &Client, name: &str, asked: Operation) -> Option<Operation> {
-    match asked {
+async fn execute(client: &Client, name: &str, request: Operation) -> Option<Operation> {
+    match request {
         Operation::Read(_) => match client.value(KEY, name).await {
             Ok(Stored::Qword(value)) => Some(Operation::Read(value)),
             Ok(other) => panic!("{name} is {other:?}, which no client wrote"),
-            Err(refusal) => is(&refusal, Win32Code::ERROR_FILE_NOT_FOUND).then_some(Operation::Read(0)),
+            Err(refusal) => has_code(&refusal, Win32Code::ERROR_FILE_NOT_FOUND).then_some(Operation::Read(0)),
         },
         Operation::Write(value) => {
             client.set_value(KEY, name, Stored::Qword(value)).await.ok().map(|()| Operation::Write(value))
         }
-        Operation::Exchange { from, to, .. } => {
+        Operation::CompareAndSwap { from, to, .. } => {
             let name = name.to_owned();
             let condition = match from {
                 0 => BatchStep::ValueNotExists { name: name.clone() },
                 _ => BatchStep::ValueEquals { name: name.clone(), value: Stored::Qword(from) },
             };
-            let done = match client
+            let swapped = match client
                 .batch(KEY, vec![condition, BatchStep::SetValue { name, value: Stored::Qword(to) }])
                 .await
             {
                 Ok(()) => true,
-                Err(refusal) if is(&refusal, Win32Code::ERROR_CLUSTER_DATABASE_UPDATE_CONDITION_FAILED) => false,
+                Err(refusal) if has_code(&refusal, Win32Code::ERROR_CLUSTER_DATABASE_UPDATE_CONDITION_FAILED) => false,
                 Err(_) => return None,
             };
-            Some(Operation::Exchange { from, to, done: Some(done) })
+            Some(Operation::CompareAndSwap { from, to, swapped: Some(swapped) })
         }
     }
 }
 
-fn is(refusal: &Refusal, code: Win32Code) -> bool {
+fn has_code(refusal: &Refusal, code: Win32Code) -> bool {
     refusal.code == code
 }

@@ -18,8 +18,8 @@ fn now_ns(ahead_ns: i64) -> u64 {
 /// What this process sees added to the boot clock (`time_namespaces(7)`).
 fn ahead_ns() -> io::Result<i64> {
     let offsets = std::fs::read_to_string("/proc/self/timens_offsets")?;
-    let words = offsets.lines().find_map(|line| line.strip_prefix("boottime")).unwrap_or_default().split_whitespace();
-    let numbers: Vec<i64> = words.filter_map(|word| word.parse().ok()).collect();
+    let fields = offsets.lines().find_map(|line| line.strip_prefix("boottime")).unwrap_or_default().split_whitespace();
+    let numbers: Vec<i64> = fields.filter_map(|field| field.parse().ok()).collect();
     let [seconds, ns] = numbers[..] else { return Err(io::Error::other(format!("not understood: {offsets}"))) };
     Ok(seconds * 1_000_000_000 + ns)
 }
@@ -27,62 +27,64 @@ fn ahead_ns() -> io::Result<i64> {
 /// The application. Ends when it is killed.
 pub fn write(file: &Path) -> io::Result<()> {
     let ahead_ns = ahead_ns()?;
-    let begun = now_ns(ahead_ns);
+    let started_at = now_ns(ahead_ns);
     let variable = |name: &str| std::env::var(name).map_err(|_| io::Error::other(format!("{name} is not set")));
     let (epoch, node) = (variable("QUORATE_GROUP_EPOCH")?, variable("QUORATE_NODE")?);
     let mut file = OpenOptions::new().create(true).append(true).open(file)?;
     loop {
         // One call, so that lines are whole and in the order of their writing.
-        file.write_all(format!("{epoch} {node} {begun} {}\n", now_ns(ahead_ns)).as_bytes())?;
+        file.write_all(format!("{epoch} {node} {started_at} {}\n", now_ns(ahead_ns)).as_bytes())?;
         std::thread::sleep(INTERVAL);
     }
 }
 
 /// One process, from its beginning to its last line.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Life {
+pub struct AppIncarnation {
     pub epoch: u64,
     pub node: String,
-    pub begun_ns: u64,
+    pub started_ns: u64,
     pub last_ns: u64,
 }
 
-impl Life {
-    fn parse(line: &str) -> Option<Life> {
-        let words: Vec<&str> = line.split(' ').collect();
-        let [epoch, node, begun, last] = words[..] else { return None };
-        Some(Life {
+impl AppIncarnation {
+    fn parse(line: &str) -> Option<AppIncarnation> {
+        let fields: Vec<&str> = line.split(' ').collect();
+        let [epoch, node, started_at, last] = fields[..] else { return None };
+        Some(AppIncarnation {
             epoch: epoch.parse().ok()?,
             node: node.to_owned(),
-            begun_ns: begun.parse().ok()?,
+            started_ns: started_at.parse().ok()?,
             last_ns: last.parse().ok()?,
         })
     }
 }
 
 /// The lives in the order of their first lines, or what is wrong.
-pub fn judge(text: &str) -> Result<Vec<Life>, String> {
-    let mut lives: Vec<Life> = Vec::new();
+pub fn check(text: &str) -> Result<Vec<AppIncarnation>, String> {
+    let mut incarnations: Vec<AppIncarnation> = Vec::new();
     for (line, number) in text.lines().zip(1..) {
-        let seen = Life::parse(line).ok_or_else(|| format!("line {number} is not whole: {line:?}"))?;
-        match lives.last_mut() {
-            Some(last) if last.begun_ns == seen.begun_ns && last.node == seen.node => last.last_ns = seen.last_ns,
-            Some(last) if seen.begun_ns <= last.last_ns || seen.epoch < last.epoch => {
-                let between = last.last_ns.saturating_sub(seen.begun_ns) / 1_000_000;
-                return Err(format!("two owners for {between} ms, line {number}: {last:?} and {seen:?}"));
+        let current = AppIncarnation::parse(line).ok_or_else(|| format!("line {number} is not whole: {line:?}"))?;
+        match incarnations.last_mut() {
+            Some(last) if last.started_ns == current.started_ns && last.node == current.node => {
+                last.last_ns = current.last_ns
             }
-            Some(last) if seen.epoch == last.epoch && seen.node != last.node => {
-                return Err(format!("two owners in one epoch, line {number}: {last:?} and {seen:?}"));
+            Some(last) if current.started_ns <= last.last_ns || current.epoch < last.epoch => {
+                let overlap_ms = last.last_ns.saturating_sub(current.started_ns) / 1_000_000;
+                return Err(format!("two owners for {overlap_ms} ms, line {number}: {last:?} and {current:?}"));
             }
-            _ => lives.push(seen),
+            Some(last) if current.epoch == last.epoch && current.node != last.node => {
+                return Err(format!("two owners in one epoch, line {number}: {last:?} and {current:?}"));
+            }
+            _ => incarnations.push(current),
         }
     }
-    Ok(lives)
+    Ok(incarnations)
 }
 
 /// The longest time in which no owner was alive.
-pub fn longest_gap(lives: &[Life]) -> Duration {
-    let gaps = lives.windows(2).map(|pair| pair[1].begun_ns - pair[0].last_ns);
+pub fn longest_gap(incarnations: &[AppIncarnation]) -> Duration {
+    let gaps = incarnations.windows(2).map(|pair| pair[1].started_ns - pair[0].last_ns);
     Duration::from_nanos(gaps.max().unwrap_or(0))
 }
 
@@ -91,15 +93,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn owners_one_after_the_other_are_right() {
-        let lives = judge("3 n1 10 11\n3 n1 10 21\n3 n1 40 41\n4 n2 60 61\n4 n2 60 71\n").unwrap();
-        assert_eq!(lives.iter().map(|life| life.node.as_str()).collect::<Vec<_>>(), ["n1", "n1", "n2"]);
-        assert_eq!(longest_gap(&lives), Duration::from_nanos(19));
+    fn consecutive_owners_pass() {
+        let incarnations = check("3 n1 10 11\n3 n1 10 21\n3 n1 40 41\n4 n2 60 61\n4 n2 60 71\n").unwrap();
+        assert_eq!(
+            incarnations.iter().map(|incarnation| incarnation.node.as_str()).collect::<Vec<_>>(),
+            ["n1", "n1", "n2"]
+        );
+        assert_eq!(longest_gap(&incarnations), Duration::from_nanos(19));
     }
 
     #[test]
-    fn two_owners_are_seen_however_short() {
-        for wrong in [
+    fn any_overlap_of_owners_is_detected() {
+        for ledger in [
             // The old one writes once more.
             "3 n1 10 11\n4 n2 60 61\n3 n1 10 62\n",
             // The new one began before the old one ended.
@@ -110,12 +115,12 @@ mod tests {
             // Two on one node.
             "3 n1 10 11\n3 n1 12 13\n3 n1 10 21\n",
         ] {
-            assert!(judge(wrong).unwrap_err().starts_with("two owners"), "{wrong}");
+            assert!(check(ledger).unwrap_err().starts_with("two owners"), "{ledger}");
         }
     }
 
     #[test]
-    fn a_line_that_is_not_whole_is_no_record() {
-        assert!(judge("3 n1 10 11\n3 n1 10").unwrap_err().contains("not whole"));
+    fn truncated_line_is_an_error() {
+        assert!(check("3 n1 10 11\n3 n1 10").unwrap_err().contains("not whole"));
     }
 }

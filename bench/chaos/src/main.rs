@@ -3,19 +3,19 @@
 mod clients;
 mod cluster;
 mod fault;
-mod history;
 mod ledger;
+mod linearizability;
 mod nemesis;
+mod partition;
 mod report;
 mod schedule;
-mod shape;
 mod witness;
 
 use clap::{Parser, Subcommand, ValueEnum};
-use cluster::Struck;
+use cluster::TestCluster;
 use fault::Fault;
 use report::Report;
-use schedule::{Schedule, Strike};
+use schedule::{Injection, Schedule};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ use std::time::{Duration, Instant};
 use witness::WitnessKind;
 
 /// Within this time after a fault the cluster has to be whole.
-const WHOLE_DEADLINE: Duration = Duration::from_secs(30);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Parser)]
 #[command(args_conflicts_with_subcommands = true)]
@@ -67,16 +67,16 @@ enum Role {
 
 impl Arguments {
     fn faults(&self) -> Vec<Fault> {
-        let is_meant = |fault: &Fault| {
+        let is_selected = |fault: &Fault| {
             (self.only.is_empty() || self.only.contains(fault))
                 && !self.without.contains(fault)
                 && fault.nodes_needed() <= usize::from(self.nodes)
         };
-        Fault::value_variants().iter().copied().filter(is_meant).collect()
+        Fault::value_variants().iter().copied().filter(is_selected).collect()
     }
 
     /// What repeats the run.
-    fn line(&self, seed: u64) -> String {
+    fn command_line(&self, seed: u64) -> String {
         let list = |option: &str, faults: &[Fault]| {
             let names: Vec<String> = faults.iter().map(|fault| fault.name()).collect();
             if names.is_empty() { String::new() } else { format!(" --{option} {}", names.join(",")) }
@@ -90,19 +90,19 @@ impl Arguments {
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     if let Some(role) = &arguments.role {
-        let done = match role {
+        let result = match role {
             Role::Write { ledger } => ledger::write(ledger),
             Role::Bucket => witness::serve_bucket(),
         };
-        return done.map_or_else(|error| failed(&error), |()| ExitCode::SUCCESS);
+        return result.map_or_else(|error| failed(&error), |()| ExitCode::SUCCESS);
     }
     let seed = arguments.seed.unwrap_or_else(|| fastrand::u64(..1_000_000));
-    println!("{}", arguments.line(seed));
+    println!("{}", arguments.command_line(seed));
     match run(&arguments, seed) {
         Err(error) => failed(&error),
         Ok(report) => {
             print!("{report}");
-            if report.wrong.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+            if report.violations.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
         }
     }
 }
@@ -118,48 +118,48 @@ fn run(arguments: &Arguments, seed: u64) -> Result<Report, lab::Skip> {
     if faults.is_empty() {
         return Err(lab::Skip("no fault is left".to_owned()));
     }
-    let struck = Struck::start(&arguments.quorate, arguments.nodes.into(), arguments.witness)?;
-    let (stop, sockets) = (Arc::new(AtomicBool::new(false)), struck.sockets());
+    let target = TestCluster::start(&arguments.quorate, arguments.nodes.into(), arguments.witness)?;
+    let (stop, sockets) = (Arc::new(AtomicBool::new(false)), target.sockets());
     let stopped = Arc::clone(&stop);
     let clients = std::thread::spawn(move || clients::run(&sockets, seed, &stopped));
     let mut report = Report::default();
     let schedule = Schedule::new(seed, faults, arguments.nodes.into());
     let until = Instant::now() + Duration::from_secs_f64(arguments.minutes * 60.0);
-    for strike in schedule.take_while(|_| Instant::now() < until) {
-        let whole = one_fault(&struck, &strike)?;
-        report.add_fault(strike.fault, whole.as_ref().ok().copied());
-        if let Err(missing) = whole {
-            report.wrong.push(format!("after {}: {missing}", strike.fault.name()));
+    for injection in schedule.take_while(|_| Instant::now() < until) {
+        let recovery = run_fault(&target, &injection)?;
+        report.add_fault(injection.fault, recovery.as_ref().ok().copied());
+        if let Err(problems) = recovery {
+            report.violations.push(format!("after {}: {problems}", injection.fault.name()));
             break;
         }
-        if !report.add_ledgers(&struck) {
+        if !report.add_ledgers(&target) {
             break;
         }
-        std::thread::sleep(strike.pause);
+        std::thread::sleep(injection.pause);
     }
     stop.store(true, Ordering::Relaxed);
     report.add_records(&clients.join().expect("the clients do not panic"));
-    report.add_ledgers(&struck);
-    if !report.wrong.is_empty() {
-        report::keep_evidence(&struck, &arguments.evidence);
+    report.add_ledgers(&target);
+    if !report.violations.is_empty() {
+        report::save_evidence(&target, &arguments.evidence);
     }
     Ok(report)
 }
 
 /// How long it took until the cluster was whole again, or what is missing.
-fn one_fault(struck: &Struck, strike: &Strike) -> Result<Result<Duration, String>, lab::Skip> {
-    let nodes = struck.nodes_from(strike.place);
-    let lasts = strike.lasts.as_secs_f64();
-    eprint!("{} at {} ({}) for {lasts:.1} s", strike.fault.name(), nodes[0].name(), strike.place);
-    if let Some(refusal) = struck.strike(strike, &nodes)? {
+fn run_fault(target: &TestCluster, injection: &Injection) -> Result<Result<Duration, String>, lab::Skip> {
+    let nodes = target.nodes_from(injection.target);
+    let seconds = injection.duration.as_secs_f64();
+    eprint!("{} at {} ({}) for {seconds:.1} s", injection.fault.name(), nodes[0].name(), injection.target);
+    if let Some(refusal) = target.inject(injection, &nodes)? {
         eprint!(" [refused: {}]", refusal.message);
     }
-    std::thread::sleep(strike.lasts);
-    struck.heal(strike, &nodes)?;
-    let whole = struck.wait_until_whole(WHOLE_DEADLINE);
-    match &whole {
-        Ok(took) => eprintln!(", whole after {:.1} s", took.as_secs_f64()),
-        Err(missing) => eprintln!(", {missing}"),
+    std::thread::sleep(injection.duration);
+    target.heal(injection, &nodes)?;
+    let recovery = target.wait_until_healthy(RECOVERY_TIMEOUT);
+    match &recovery {
+        Ok(elapsed) => eprintln!(", whole after {:.1} s", elapsed.as_secs_f64()),
+        Err(problems) => eprintln!(", {problems}"),
     }
-    Ok(whole)
+    Ok(recovery)
 }

@@ -1,11 +1,11 @@
 //! Does the faults, and undoes them.
 
-use crate::cluster::{GROUPS, Struck, VOTE_DEADLINE};
+use crate::cluster::{GROUPS, TestCluster, VOTE_TIMEOUT};
 use crate::fault::Fault;
-use crate::schedule::{Place, Strike};
-use crate::shape;
+use crate::partition;
+use crate::schedule::{FaultTarget, Injection};
 use client::{Object, PropertyChange, PropertyScope, Refusal, Value};
-use lab::{Health, Node, Process, Skip, Which, wait};
+use lab::{DiskCondition, Networks, Node, Process, Skip, wait};
 use rustix::process::Signal;
 
 const LOSS_PERCENT: u8 = 30;
@@ -13,61 +13,63 @@ const LOSS_PERCENT: u8 = 30;
 const CLOCK_STEP_S: i64 = 86_400;
 const CLOCK_STEPS: i64 = 30;
 
-impl Struck {
+impl TestCluster {
     /// The lab's nodes, that of the place first and the others in their order.
-    pub fn nodes_from(&self, place: Place) -> Vec<&Node> {
+    pub fn nodes_from(&self, target: FaultTarget) -> Vec<&Node> {
         let nodes = self.lab.nodes();
-        let named = |pick: fn(crate::cluster::Seen) -> Option<String>| {
-            let name = nodes.iter().find_map(|node| pick(self.seen_by(node).ok()?))?;
+        let named = |pick: fn(crate::cluster::NodeReport) -> Option<String>| {
+            let name = nodes.iter().find_map(|node| pick(self.report_from(node).ok()?))?;
             nodes.iter().position(|node| node.name() == name)
         };
-        let first = match place {
-            Place::Owner => named(|seen| seen.owner),
-            Place::Leader => named(|seen| seen.leader),
-            Place::Node(index) => Some(index),
+        let first = match target {
+            FaultTarget::Owner => named(|report| report.owner),
+            FaultTarget::Leader => named(|report| report.leader),
+            FaultTarget::Node(index) => Some(index),
         };
         nodes.iter().cycle().skip(first.unwrap_or(0)).take(nodes.len()).collect()
     }
 
     /// Begins the fault at the first of these nodes. What is said is a refusal of something that was asked of the cluster.
-    pub fn strike(&self, strike: &Strike, nodes: &[&Node]) -> Result<Option<Refusal>, Skip> {
-        let (struck, name) = (nodes[0], nodes[0].name());
+    pub fn inject(&self, injection: &Injection, nodes: &[&Node]) -> Result<Option<Refusal>, Skip> {
+        let (target, name) = (nodes[0], nodes[0].name());
         let names: Vec<&str> = nodes.iter().map(|node| node.name()).collect();
-        if let Some(cuts) = shape::cuts(strike.fault, &names) {
+        if let Some(cuts) = partition::cuts(injection.fault, &names) {
             return self.lab.cut(&cuts).map(|()| None);
         }
         let is_service = |process: &Process| self.cluster.is_service(process);
         let is_host = |process: &Process| self.cluster.is_resource_host(process);
-        let mut asked = Ok(());
-        match strike.fault {
-            Fault::ApplicationKilled => struck.kill_at_once(is_application),
-            Fault::ServiceKilled => struck.kill_at_once(is_service),
-            Fault::HostKilled => struck.kill_at_once(is_host),
-            Fault::GuardKilled => struck.kill_at_once(is_guard),
-            Fault::DaemonsKilled => struck.kill_at_once(|process| self.cluster.is_daemon(process)),
+        let mut result = Ok(());
+        match injection.fault {
+            Fault::ApplicationKilled => target.kill_at_once(is_application),
+            Fault::ServiceKilled => target.kill_at_once(is_service),
+            Fault::HostKilled => target.kill_at_once(is_host),
+            Fault::GuardKilled => target.kill_at_once(is_guard),
+            Fault::DaemonsKilled => target.kill_at_once(|process| self.cluster.is_daemon(process)),
             Fault::AllServicesKilled => nodes.iter().for_each(|node| node.kill_at_once(is_service)),
             Fault::PowerLost => self.lab.power_off(name),
             Fault::AllPowerLost => names.iter().for_each(|name| self.lab.power_off(name)),
             Fault::ClockStep => {
                 self.lab.power_off(name);
-                struck.set_clock_ahead(CLOCK_STEP_S * (1 + strike.lasts.as_millis() as i64 % CLOCK_STEPS));
+                target.set_clock_ahead(CLOCK_STEP_S * (1 + injection.duration.as_millis() as i64 % CLOCK_STEPS));
             }
             Fault::ServiceFrozen => drop(self.lab.freeze(name, is_service)),
             Fault::HostFrozen => drop(self.lab.freeze(name, |process| is_service(process) || is_host(process))),
             Fault::AllServicesFrozen => names.iter().for_each(|name| drop(self.lab.freeze(name, is_service))),
-            Fault::LinkDown => self.lab.link_down(name, Which::Both),
-            Fault::Loss => self.lab.loss(LOSS_PERCENT)?,
-            Fault::DiskFull => struck.set_disk(Health::Full)?,
-            Fault::DiskSlow => struck.set_disk(Health::Slow)?,
-            Fault::DiskHangs => struck.set_disk(Health::Hangs)?,
-            Fault::ServiceStopped => drop(struck.signal(Signal::TERM, is_service)),
-            Fault::HandOver => asked = self.ask(struck, |client| async move { client.hand_over().await.map(drop) }),
+            Fault::LinkDown => self.lab.link_down(name, Networks::Both),
+            Fault::Loss => self.lab.set_packet_loss(LOSS_PERCENT)?,
+            Fault::DiskFull => target.set_disk(DiskCondition::Full)?,
+            Fault::DiskSlow => target.set_disk(DiskCondition::Slow)?,
+            Fault::DiskHangs => target.set_disk(DiskCondition::Hung)?,
+            Fault::ServiceStopped => drop(target.signal(Signal::TERM, is_service)),
+            Fault::HandOver => {
+                result = self.request(target, |client| async move { client.hand_over().await.map(drop) })
+            }
             Fault::HandOverKilled => {
-                asked = self.ask(struck, |client| async move { client.hand_over().await.map(drop) });
-                struck.kill_at_once(is_service);
+                result = self.request(target, |client| async move { client.hand_over().await.map(drop) });
+                target.kill_at_once(is_service);
             }
             Fault::Moves => {
-                asked = self.ask(struck, |client| async move {
+                result = self.request(target, |client| async move {
                     for group in GROUPS {
                         client.move_group(group, Some(name)).await?;
                     }
@@ -75,46 +77,46 @@ impl Struck {
                 });
             }
             Fault::LeaderTransfer => {
-                asked = self.ask(struck, |client| async move { client.transfer_leader(name).await });
+                result = self.request(target, |client| async move { client.transfer_leader(name).await });
             }
             Fault::WitnessLost => self.witness.set_reachable(false)?,
-            Fault::WitnessEmptied => self.witness.empty()?,
+            Fault::WitnessEmptied => self.witness.wipe()?,
             Fault::WitnessRemoved => {
-                asked = self.ask(struck, |client| async move { client.remove_witness(VOTE_DEADLINE).await });
+                result = self.request(target, |client| async move { client.remove_witness(VOTE_TIMEOUT).await });
             }
-            Fault::VoteTaken => asked = self.set_weight(struck, name, 0),
+            Fault::VoteTaken => result = self.set_weight(target, name, 0),
             partition => unreachable!("{partition:?} has cuts"),
         }
-        Ok(asked.err())
+        Ok(result.err())
     }
 
-    fn set_weight(&self, asked: &Node, node: &str, weight: u32) -> Result<(), Refusal> {
+    fn set_weight(&self, via: &Node, node: &str, weight: u32) -> Result<(), Refusal> {
         let changes = vec![PropertyChange { name: "NodeWeight".into(), value: Some(Value::Dword(weight)) }];
-        self.ask(asked, |client| async move {
+        self.request(via, |client| async move {
             client.set_properties(Object::Node(node), PropertyScope::Common, changes).await.map(drop)
         })
     }
 
     /// Undoes whatever was done, and starts what does not run.
-    pub fn heal(&self, strike: &Strike, nodes: &[&Node]) -> Result<(), Skip> {
-        match strike.fault {
+    pub fn heal(&self, injection: &Injection, nodes: &[&Node]) -> Result<(), Skip> {
+        match injection.fault {
             Fault::WitnessLost => self.witness.set_reachable(true)?,
             Fault::WitnessEmptied | Fault::WitnessRemoved => self.set_witness(nodes[1])?,
             Fault::VoteTaken => {
                 let name = nodes[0].name();
-                let given = wait::within(VOTE_DEADLINE, || self.set_weight(nodes[1], name, 1).ok());
-                given.ok_or_else(|| Skip(format!("{name} gets no vote back")))?;
+                let restored = wait::within(VOTE_TIMEOUT, || self.set_weight(nodes[1], name, 1).ok());
+                restored.ok_or_else(|| Skip(format!("{name} gets no vote back")))?;
             }
             _ => {}
         }
         self.lab.cut(&[])?;
-        self.lab.loss(0)?;
+        self.lab.set_packet_loss(0)?;
         for node in self.lab.nodes() {
             // First, because a process that waits for a disk can be neither killed nor thawed.
-            node.set_disk(Health::Well)?;
+            node.set_disk(DiskCondition::Healthy)?;
             if node.is_on() {
                 self.lab.thaw(node.name());
-                self.lab.heal(node.name(), Which::Both);
+                self.lab.heal(node.name(), Networks::Both);
             } else {
                 self.lab.power_on(node.name());
             }
@@ -125,17 +127,17 @@ impl Struck {
 
     /// As a service manager does with a service that ended.
     pub fn start_services(&self) {
-        let runs = |node: &&Node| node.processes().iter().any(|process| self.cluster.is_keeper(process));
-        for node in self.lab.nodes().iter().filter(|node| !runs(node)) {
+        let is_running = |node: &&Node| node.processes().iter().any(|process| self.cluster.is_supervisor(process));
+        for node in self.lab.nodes().iter().filter(|node| !is_running(node)) {
             self.cluster.start(&self.lab, node.name());
         }
     }
 }
 
 fn is_application(process: &Process) -> bool {
-    process.arguments.get(1).is_some_and(|word| word == "write")
+    process.arguments.get(1).is_some_and(|argument| argument == "write")
 }
 
 fn is_guard(process: &Process) -> bool {
-    process.arguments.get(1).is_some_and(|word| word == "resource-guard")
+    process.arguments.get(1).is_some_and(|argument| argument == "resource-guard")
 }

@@ -1,9 +1,9 @@
 //! What a run has shown.
 
-use crate::cluster::{GROUPS, Struck};
+use crate::cluster::{GROUPS, TestCluster};
 use crate::fault::Fault;
-use crate::history::Records;
 use crate::ledger;
+use crate::linearizability::Records;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::path::Path;
@@ -15,43 +15,43 @@ pub struct Report {
     faults: BTreeMap<Fault, (usize, Duration)>,
     operations: usize,
     unknown: usize,
-    lives: usize,
+    incarnations: usize,
     longest_gap: Duration,
     /// Empty for a clean run.
-    pub wrong: Vec<String>,
+    pub violations: Vec<String>,
 }
 
 impl Report {
-    pub fn add_fault(&mut self, fault: Fault, whole_after: Option<Duration>) {
+    pub fn add_fault(&mut self, fault: Fault, recovery_time: Option<Duration>) {
         let (count, longest) = self.faults.entry(fault).or_default();
         *count += 1;
-        *longest = whole_after.unwrap_or_default().max(*longest);
+        *longest = recovery_time.unwrap_or_default().max(*longest);
     }
 
     pub fn add_records(&mut self, records: &Records) {
         (self.operations, self.unknown) = (records.count(), records.unknown());
-        self.wrong.extend(records.judge().err());
+        self.violations.extend(records.check().err());
     }
 
     /// Judges what the groups have written up to now: whether all is well.
-    pub fn add_ledgers(&mut self, struck: &Struck) -> bool {
-        self.lives = 0;
+    pub fn add_ledgers(&mut self, target: &TestCluster) -> bool {
+        self.incarnations = 0;
         for group in GROUPS {
-            let text = std::fs::read_to_string(struck.ledger(group)).unwrap_or_default();
-            match ledger::judge(&text) {
-                Ok(lives) => {
-                    self.lives += lives.len();
-                    self.longest_gap = self.longest_gap.max(ledger::longest_gap(&lives));
+            let text = std::fs::read_to_string(target.ledger(group)).unwrap_or_default();
+            match ledger::check(&text) {
+                Ok(incarnations) => {
+                    self.incarnations += incarnations.len();
+                    self.longest_gap = self.longest_gap.max(ledger::longest_gap(&incarnations));
                 }
-                Err(wrong) => {
-                    let wrong = format!("{group}: {wrong}");
-                    if !self.wrong.contains(&wrong) {
-                        self.wrong.push(wrong);
+                Err(violation) => {
+                    let violation = format!("{group}: {violation}");
+                    if !self.violations.contains(&violation) {
+                        self.violations.push(violation);
                     }
                 }
             }
         }
-        self.wrong.is_empty()
+        self.violations.is_empty()
     }
 }
 
@@ -66,25 +66,24 @@ impl fmt::Display for Report {
         writeln!(
             f,
             "{} owners of {} groups, one after the other; at most {gap:.2} s without one",
-            self.lives,
+            self.incarnations,
             GROUPS.len()
         )?;
-        for wrong in &self.wrong {
-            writeln!(f, "WRONG: {wrong}")?;
+        for violation in &self.violations {
+            writeln!(f, "WRONG: {violation}")?;
         }
-        writeln!(f, "{}", if self.wrong.is_empty() { "clean" } else { "not clean" })
+        writeln!(f, "{}", if self.violations.is_empty() { "clean" } else { "not clean" })
     }
 }
 
 /// Copies logs and ledgers out of the lab, which removes them.
-pub fn keep_evidence(struck: &Struck, folder: &Path) {
-    let logs = struck.lab.nodes().iter().map(|node| (node.log("service"), format!("{}.log", node.name())));
-    let ledgers = GROUPS.iter().map(|group| (struck.ledger(group), format!("{group}.txt")));
-    let kept = std::fs::create_dir_all(folder).and_then(|()| {
-        logs.chain(ledgers).try_for_each(|(from, name)| std::fs::copy(from, folder.join(name)).map(drop))
-    });
-    match kept {
-        Ok(()) => eprintln!("logs and ledgers are in {}", folder.display()),
-        Err(error) => eprintln!("{}: {error}", folder.display()),
+pub fn save_evidence(target: &TestCluster, dir: &Path) {
+    let logs = target.lab.nodes().iter().map(|node| (node.log("service"), format!("{}.log", node.name())));
+    let ledgers = GROUPS.iter().map(|group| (target.ledger(group), format!("{group}.txt")));
+    let saved = std::fs::create_dir_all(dir)
+        .and_then(|()| logs.chain(ledgers).try_for_each(|(from, name)| std::fs::copy(from, dir.join(name)).map(drop)));
+    match saved {
+        Ok(()) => eprintln!("logs and ledgers are in {}", dir.display()),
+        Err(error) => eprintln!("{}: {error}", dir.display()),
     }
 }

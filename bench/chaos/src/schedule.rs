@@ -5,12 +5,12 @@ use fastrand::Rng;
 use std::fmt;
 use std::time::Duration;
 
-const LASTS_MS: std::ops::Range<u64> = 200..6_000;
+const DURATION_MS: std::ops::Range<u64> = 200..6_000;
 const PAUSE_MS: std::ops::Range<u64> = 0..1_500;
 
 /// The node at which a fault begins. Which one that is shows when it begins.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Place {
+pub enum FaultTarget {
     /// The node that owns the first group.
     Owner,
     Leader,
@@ -18,57 +18,57 @@ pub enum Place {
     Node(usize),
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for FaultTarget {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Place::Owner => f.write_str("the owner"),
-            Place::Leader => f.write_str("the leader"),
-            Place::Node(place) => write!(f, "n{}", place + 1),
+            FaultTarget::Owner => f.write_str("the owner"),
+            FaultTarget::Leader => f.write_str("the leader"),
+            FaultTarget::Node(index) => write!(f, "n{}", index + 1),
         }
     }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Strike {
+pub struct Injection {
     pub fault: Fault,
-    pub place: Place,
-    pub lasts: Duration,
+    pub target: FaultTarget,
+    pub duration: Duration,
     /// Between the cluster being whole again and the next fault.
     pub pause: Duration,
 }
 
 /// Endless. Each fault comes once before any comes again.
 pub struct Schedule {
-    chance: Rng,
+    rng: Rng,
     faults: Vec<Fault>,
-    left: Vec<Fault>,
+    remaining: Vec<Fault>,
     nodes: usize,
 }
 
 impl Schedule {
     pub fn new(seed: u64, faults: Vec<Fault>, nodes: usize) -> Schedule {
-        Schedule { chance: Rng::with_seed(seed), faults, left: Vec::new(), nodes }
+        Schedule { rng: Rng::with_seed(seed), faults, remaining: Vec::new(), nodes }
     }
 }
 
 impl Iterator for Schedule {
-    type Item = Strike;
+    type Item = Injection;
 
-    fn next(&mut self) -> Option<Strike> {
-        if self.left.is_empty() {
-            self.left.clone_from(&self.faults);
-            self.chance.shuffle(&mut self.left);
+    fn next(&mut self) -> Option<Injection> {
+        if self.remaining.is_empty() {
+            self.remaining.clone_from(&self.faults);
+            self.rng.shuffle(&mut self.remaining);
         }
-        let place = match self.chance.u8(0..4) {
-            0 => Place::Leader,
-            1 => Place::Node(self.chance.usize(0..self.nodes)),
-            _ => Place::Owner,
+        let target = match self.rng.u8(0..4) {
+            0 => FaultTarget::Leader,
+            1 => FaultTarget::Node(self.rng.usize(0..self.nodes)),
+            _ => FaultTarget::Owner,
         };
-        Some(Strike {
-            fault: self.left.pop()?,
-            place,
-            lasts: Duration::from_millis(self.chance.u64(LASTS_MS)),
-            pause: Duration::from_millis(self.chance.u64(PAUSE_MS)),
+        Some(Injection {
+            fault: self.remaining.pop()?,
+            target,
+            duration: Duration::from_millis(self.rng.u64(DURATION_MS)),
+            pause: Duration::from_millis(self.rng.u64(PAUSE_MS)),
         })
     }
 }
@@ -78,20 +78,20 @@ mod tests {
     use super::*;
     use clap::ValueEnum;
 
-    fn first(seed: u64, count: usize) -> Vec<Strike> {
+    fn first(seed: u64, count: usize) -> Vec<Injection> {
         Schedule::new(seed, Fault::value_variants().to_vec(), 5).take(count).collect()
     }
 
     #[test]
-    fn a_seed_is_an_order_and_another_seed_another_one() {
+    fn seed_determines_schedule() {
         assert_eq!(first(7, 100), first(7, 100));
         assert_ne!(first(7, 100), first(8, 100));
     }
 
     #[test]
-    fn each_fault_comes_once_before_any_comes_again() {
+    fn every_fault_occurs_once_before_any_repeats() {
         let all = Fault::value_variants();
-        let mut seen: Vec<Fault> = first(3, all.len()).iter().map(|strike| strike.fault).collect();
+        let mut seen: Vec<Fault> = first(3, all.len()).iter().map(|injection| injection.fault).collect();
         seen.sort_unstable();
         assert_eq!(seen, all);
     }

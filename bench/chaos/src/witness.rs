@@ -2,7 +2,7 @@
 
 use clap::ValueEnum;
 use client::{Client, CloudPlace, CloudSecret, Refusal};
-use lab::bucket::{self, FakeBucket};
+use lab::fake_s3::{self, FakeBucket};
 use lab::{Lab, Skip};
 use rustix::process::{Pid, Signal, kill_process};
 use std::cell::RefCell;
@@ -37,7 +37,7 @@ impl Witness {
     pub fn start(kind: WitnessKind, lab: &Lab) -> Result<Witness, Skip> {
         let started = match kind {
             WitnessKind::Share => {
-                let share = lab.folder().join("witness");
+                let share = lab.dir().join("witness");
                 std::fs::create_dir(&share).map(|()| Witness::Share(share))
             }
             WitnessKind::Bucket => BucketServer::start(lab).map(|server| Witness::Bucket(Box::new(server.into()))),
@@ -50,34 +50,34 @@ impl Witness {
         if let Witness::Share(share) = self {
             return client.set_file_share_witness(&share.display().to_string(), timeout).await;
         }
-        let place = CloudPlace {
+        let location = CloudPlace {
             provider: "S3".into(),
             account: "id".into(),
-            name: bucket::NAME.into(),
+            name: fake_s3::NAME.into(),
             endpoint: format!("http://{BUCKET_ADDRESS}"),
             region: "lab".into(),
         };
-        client.set_cloud_witness(&place, CloudSecret::Key("key".into()), timeout).await
+        client.set_cloud_witness(&location, CloudSecret::Key("key".into()), timeout).await
     }
 
     pub fn set_reachable(&self, is_reachable: bool) -> Result<(), Skip> {
-        let done = match (self, is_reachable) {
+        let result = match (self, is_reachable) {
             (Witness::Share(share), false) => std::fs::rename(share, hidden(share)),
             (Witness::Share(share), true) => std::fs::rename(hidden(share), share),
             (Witness::Bucket(server), false) => server.borrow().signal(Signal::STOP),
             (Witness::Bucket(server), true) => server.borrow().signal(Signal::CONT),
         };
-        done.map_err(skip)
+        result.map_err(skip)
     }
 
-    pub fn empty(&self) -> Result<(), Skip> {
-        let done = match self {
+    pub fn wipe(&self) -> Result<(), Skip> {
+        let result = match self {
             Witness::Share(share) => std::fs::rename(share, hidden(share))
                 .and_then(|()| std::fs::create_dir(share))
                 .and_then(|()| std::fs::remove_dir_all(hidden(share))),
             Witness::Bucket(server) => server.borrow_mut().restart(),
         };
-        done.map_err(skip)
+        result.map_err(skip)
     }
 }
 

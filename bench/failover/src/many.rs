@@ -111,7 +111,7 @@ impl Applications {
 
 impl Many for Applications {
     fn make(&mut self, lab: &Lab, count: usize) -> Result<(), Failure> {
-        self.cluster = Some(Cluster::found(lab, &self.binary)?);
+        self.cluster = Some(Cluster::bootstrap(lab, &self.binary)?);
         let cluster = self.cluster();
         // A group begins its life on the node that is asked for it.
         let make_group = |node: &str, name: &str| cluster.json(lab, node, &["group", "create", name]).map(drop);
@@ -147,7 +147,7 @@ impl Many for Applications {
     }
 
     fn says_all_online(&self, lab: &Lab) -> bool {
-        let groups = self.cluster().ask(lab, &["group", "list"]).ok();
+        let groups = self.cluster().json_any(lab, &["group", "list"]).ok();
         let is_ours = |group: &&Json| group["name"].as_str().is_some_and(|name| name.starts_with(GROUP));
         groups.as_ref().and_then(Json::as_array).is_some_and(|groups| {
             let mut ours = groups.iter().filter(is_ours);

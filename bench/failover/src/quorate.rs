@@ -53,7 +53,7 @@ impl Quorate {
 
 impl Subject for Quorate {
     fn start(&mut self, lab: &Lab) -> Result<(), Failure> {
-        let cluster = Cluster::found(lab, &self.binary)?;
+        let cluster = Cluster::bootstrap(lab, &self.binary)?;
         if self.fast {
             cluster.set_profile(lab, FAST)?;
         }

@@ -69,8 +69,8 @@ pub fn run(lab: &Lab, subject: &mut dyn Subject, fault: Fault, owner_leads: bool
 
 fn phase(probe: &Probe, pings: &Probe, kernel: &KernelAddresses, from: u64, to: u64) -> Phase {
     Phase {
-        seen: outage(&probe.answers(), 0, from, to),
-        pinged: outage(&pings.answers(), 0, from, to),
+        seen: outage(&probe.responses(), 0, from, to),
+        pinged: outage(&pings.responses(), 0, from, to),
         kernel_double_ms: kernel.double_ms(from, to),
         length_ms: (to - from) as f64 / 1e6,
     }
@@ -92,7 +92,7 @@ fn steady(lab: &Lab, subject: &dyn Subject, probe: &Probe) -> Option<String> {
     let owner = probe.wait_for_owner(SETTLE_DEADLINE, |_| true)?;
     let from = monotonic_ns();
     let to = wait_until(from + STEADY.as_nanos() as u64);
-    let seen = outage(&probe.answers(), 0, from, to);
+    let seen = outage(&probe.responses(), 0, from, to);
     // A leftover address would spoil the next run, though no client sees it.
     let alone = KernelAddresses::watch(lab, role_address());
     let holders = wait::within(STEADY, || alone.changes().last().cloned())?;

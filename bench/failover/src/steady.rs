@@ -14,13 +14,13 @@ const INTERVAL_US: u64 = 10_000;
 /// Keeps every core busy for this share of the time, and reports what the client and the cluster saw meanwhile.
 pub fn steady(lab: &Lab, subject: &dyn Subject, time: Duration, busy_percent: u32) -> Result<Json, Failure> {
     let probe = Probe::start_every(lab, &[role()], INTERVAL_US)?;
-    let settled = || (subject.is_settled(lab) && probe.answering(0).is_some()).then_some(());
+    let settled = || (subject.is_settled(lab) && probe.responder(0).is_some()).then_some(());
     wait::within(SETTLE, settled).ok_or("the role does not settle")?;
     let removals_before = subject.removals(lab);
     let (from, ticks) = (monotonic_ns(), processor_ticks());
     keep_busy(time, busy_percent);
     let (to, ticks_after) = (monotonic_ns(), processor_ticks());
-    let seen = outage(&probe.answers(), 0, from, to);
+    let seen = outage(&probe.responses(), 0, from, to);
     let removals = subject.removals(lab).zip(removals_before).map(|(after, before)| after - before);
     let (idle, all) = (ticks_after.0 - ticks.0, ticks_after.1 - ticks.1);
     Ok(json!({

@@ -1,7 +1,7 @@
 //! Three services on loopback, started by `quorate dev`, and a connection to one of them through the facade.
 
 use rustix::process::{Pid, Signal, kill_process};
-use std::path::Path;
+use std::path::FakePath;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 use windows::Win32::Foundation::GetLastError;

@@ -23,18 +23,18 @@ pub const LOG: &str = "Log";
 /// A test of the alert is wanted; the caller waits until this value is gone.
 pub const TEST: &str = "Test";
 /// Of [`DELIVERIES`] itself: the incarnation of the service that tells. Another one waits until it has finished.
-pub const TELLER: &str = "Teller";
+pub const SENDER: &str = "Teller";
 
 /// Deliveries that are remembered of each alert.
-pub const DELIVERIES_KEPT: usize = 50;
+pub const DELIVERY_LOG_MAX: usize = 50;
 /// Within [`WINDOW_MS`], by default.
-pub const AT_MOST: u32 = 10;
+pub const DEFAULT_RATE_LIMIT: u32 = 10;
 pub const WINDOW_MS: u64 = 600_000;
 
 const ENABLED: &str = "Enabled";
 const ON: &str = "On";
 const ABOUT: &str = "About";
-const MOST: &str = "AtMost";
+const RATE_LIMIT: &str = "AtMost";
 const COMMAND: &str = "Command";
 const USER: &str = "User";
 const WEBHOOK: &str = "Webhook";
@@ -108,29 +108,29 @@ impl Way {
 
 /// The part of a URL that is no secret: the rest may give access.
 pub fn host_of(url: &str) -> Result<String, String> {
-    let wrong = || format!("{:?} is not a URL that begins with http:// or https://", name::shorten(url));
-    let (scheme, rest) = url.split_once("://").ok_or_else(wrong)?;
+    let invalid = || format!("{:?} is not a URL that begins with http:// or https://", name::shorten(url));
+    let (scheme, rest) = url.split_once("://").ok_or_else(invalid)?;
     let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
     let host = authority.rsplit('@').next().unwrap_or_default();
     let scheme = scheme.to_ascii_lowercase();
     let is_url = ["http", "https"].contains(&scheme.as_str()) && !host.is_empty();
     match is_url && !url.contains(|c: char| c.is_whitespace() || c.is_control()) {
         true => Ok(format!("{scheme}://{host}")),
-        false => Err(wrong()),
+        false => Err(invalid()),
     }
 }
 
 /// One that a program for mail does not take for an option or for several.
 fn is_mail_address(address: &str) -> bool {
-    let strange = |c: char| c.is_whitespace() || c.is_control() || ",;<>()\"".contains(c);
-    !address.is_empty() && !address.starts_with('-') && !address.contains(strange)
+    let is_forbidden = |c: char| c.is_whitespace() || c.is_control() || ",;<>()\"".contains(c);
+    !address.is_empty() && !address.starts_with('-') && !address.contains(is_forbidden)
 }
 
 /// Of the health fault that says that an alert was not delivered.
 pub const FAULT_PROVIDER: &str = "quorate alerts";
 
 pub fn fault_id(name: &str) -> String {
-    format!("alert {}", name::cut(name, 100))
+    format!("alert {}", name::truncate(name, 100))
 }
 
 /// The key of an alert.
@@ -172,7 +172,7 @@ impl Alert {
             enabled: number(ENABLED) != Some(0),
             on: if on.is_empty() { vec![Choice::Warnings] } else { on },
             about: list(ABOUT).iter().map(|text| About::read(text)).collect::<Result<_, _>>()?,
-            at_most: number(MOST).unwrap_or(AT_MOST).clamp(1, DELIVERIES_KEPT as u32),
+            at_most: number(RATE_LIMIT).unwrap_or(DEFAULT_RATE_LIMIT).clamp(1, DELIVERY_LOG_MAX as u32),
             way,
         })
     }
@@ -193,7 +193,7 @@ impl Alert {
             (ENABLED, Some(Value::Dword(self.enabled.into()))),
             (ON, Some(Value::MultiSz(on))),
             (ABOUT, (!about.is_empty()).then_some(Value::MultiSz(about))),
-            (MOST, Some(Value::Dword(self.at_most))),
+            (RATE_LIMIT, Some(Value::Dword(self.at_most))),
             (COMMAND, command),
             (USER, user),
             (WEBHOOK, url),
@@ -248,24 +248,24 @@ mod tests {
     }
 
     #[test]
-    fn an_alert_is_read_as_it_was_written() {
+    fn alert_round_trips() {
         let (url, host) = ("https://h/x".to_owned(), "https://h".to_owned());
-        let ways = [
+        let methods = [
             Way::Command { line: "logger hello".into(), user: "nobody".into() },
             Way::Webhook { url, host, secret: "s".into(), text_only: true },
             Way::Mail { to: vec!["ada@example.org".into(), "root".into()] },
         ];
-        for way in ways {
+        for way in methods {
             assert_eq!(read(&alert(way.clone()).steps()), Ok(alert(way)));
         }
     }
 
     #[test]
-    fn what_somebody_wrote_into_the_database_is_read_or_refused() {
+    fn manually_written_values_are_parsed_or_rejected() {
         let set = |name: &str, text: &str| BatchStep::SetValue { name: name.into(), value: text.into() };
-        let by_hand = read(&[set("Mail", "root, ada@example.org"), set("On", "Failover, 193")]).expect("an alert");
-        assert_eq!(by_hand.on, [Choice::Topic(Topic::Failover), Choice::Sentence(193)]);
-        assert_eq!((by_hand.enabled, by_hand.at_most), (true, AT_MOST));
+        let manual = read(&[set("Mail", "root, ada@example.org"), set("On", "Failover, 193")]).expect("an alert");
+        assert_eq!(manual.on, [Choice::Topic(Topic::Failover), Choice::Sentence(193)]);
+        assert_eq!((manual.enabled, manual.at_most), (true, DEFAULT_RATE_LIMIT));
         assert_eq!(read(&[set("Command", "true")]).map(|alert| alert.on), Ok(vec![Choice::Warnings]));
         assert!(read(&[]).is_err_and(|why| why.contains("neither a command")));
         assert!(read(&[set("Command", "true"), set("On", "failovr")]).is_err_and(|why| why.contains("failover")));
@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn the_secret_part_of_a_url_is_not_shown() {
+    fn host_of_hides_credentials() {
         let shown = |url| host_of(url);
         assert_eq!(shown("https://hooks.example.org/services/T0/B0/secret"), Ok("https://hooks.example.org".into()));
         assert_eq!(shown("HTTP://me:word@10.0.0.1:80?token=x"), Ok("http://10.0.0.1:80".into()));

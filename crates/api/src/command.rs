@@ -3,7 +3,7 @@
 //! An object is named by its name or its id (a node, a group, a resource), resolved where the command takes effect, so that a name means
 //! the same object on every node.
 
-use crate::keys::{self, Place};
+use crate::keys::{self, PathKind};
 use bytes::Bytes;
 use model::{FaultDomainId, GroupId, GroupSetId, Guid, NodeId, ResourceId, Value};
 
@@ -73,8 +73,8 @@ impl Command {
 
     /// Whether a transaction can have it for a step. What is done as a whole by itself is none.
     pub fn is_step(&self) -> bool {
-        let is_whole = matches!(self, Command::Transaction(_) | Command::Registry(RegistryCommand::Batch { .. }));
-        self.is_configuration() && !is_whole
+        let is_atomic_unit = matches!(self, Command::Transaction(_) | Command::Registry(RegistryCommand::Batch { .. }));
+        self.is_configuration() && !is_atomic_unit
     }
 }
 
@@ -82,20 +82,20 @@ impl RegistryCommand {
     /// Data of applications is none.
     fn is_configuration(&self) -> bool {
         match self {
-            RegistryCommand::SetValue { path, .. } | RegistryCommand::DeleteValue { path, .. } => is_of_an_object(path),
+            RegistryCommand::SetValue { path, .. } | RegistryCommand::DeleteValue { path, .. } => is_property_key(path),
             RegistryCommand::Batch { root, steps } if root.is_empty() => {
                 // Values are of the key that the last step named, at first of the root.
-                let mut is_of_object = true;
+                let mut in_property_key = true;
                 steps.iter().any(|step| match step {
                     BatchStep::CreateKey { path } => {
-                        is_of_object = is_of_an_object(path);
+                        in_property_key = is_property_key(path);
                         false
                     }
-                    BatchStep::SetValue { .. } | BatchStep::DeleteValue { .. } => is_of_object,
+                    BatchStep::SetValue { .. } | BatchStep::DeleteValue { .. } => in_property_key,
                     _ => false,
                 })
             }
-            RegistryCommand::Batch { root, .. } => is_of_an_object(root),
+            RegistryCommand::Batch { root, .. } => is_property_key(root),
             RegistryCommand::CreateKey { .. }
             | RegistryCommand::DeleteKey { .. }
             | RegistryCommand::SetSecurity { .. } => false,
@@ -104,8 +104,11 @@ impl RegistryCommand {
 }
 
 /// Whether the values of a key may be properties.
-fn is_of_an_object(path: &str) -> bool {
-    matches!(keys::place(path), Place::Root | Place::RootParameters | Place::Object { .. } | Place::Parameters { .. })
+fn is_property_key(path: &str) -> bool {
+    matches!(
+        keys::classify_path(path),
+        PathKind::Root | PathKind::RootParameters | PathKind::Object { .. } | PathKind::Parameters { .. }
+    )
 }
 
 #[derive(Clone, PartialEq, Debug)]

@@ -6,7 +6,7 @@
 use crate::command::PropertyScope;
 use crate::keys::{self, PARAMETERS};
 use model::fold::equals;
-use model::hive::{Key, join, other_subkeys, other_values};
+use model::hive::{Key, diff_subkeys, diff_values, join};
 use model::{Hive, Reason, RequestId, Requester, Value, WallTime};
 
 /// One change, as it was requested.
@@ -56,23 +56,23 @@ pub struct ChangedValue {
 }
 
 /// Values of objects that say what was last asked to run, and where: requests and failovers change them.
-pub const OF_OPERATION: &[&str] =
+pub const OPERATIONAL_VALUES: &[&str] =
     &["PersistentState", "DefaultOwner", keys::DELETING, keys::MAINTENANCE_MODE, keys::PAUSED];
 
 impl Change {
     /// About how many bytes it takes.
     pub fn size(&self) -> usize {
-        const OF_AN_OBJECT: usize = 128;
-        const OF_A_VALUE: usize = 64;
-        let of_value = |value: &ChangedValue| {
+        const OBJECT_OVERHEAD: usize = 128;
+        const VALUE_OVERHEAD: usize = 64;
+        let value_size = |value: &ChangedValue| {
             let values = value.before.iter().chain(&value.after).map(Value::size).sum::<usize>();
-            OF_A_VALUE + value.name.len() + values
+            VALUE_OVERHEAD + value.name.len() + values
         };
-        let of_object = |object: &ChangedObject| {
-            let values = object.values.iter().map(of_value).sum::<usize>();
-            OF_AN_OBJECT + object.path.len() + object.name.len() + object.group.len() + values
+        let object_size = |object: &ChangedObject| {
+            let values = object.values.iter().map(value_size).sum::<usize>();
+            OBJECT_OVERHEAD + object.path.len() + object.name.len() + object.group.len() + values
         };
-        OF_AN_OBJECT + self.objects.iter().map(of_object).sum::<usize>()
+        OBJECT_OVERHEAD + self.objects.iter().map(object_size).sum::<usize>()
     }
 }
 
@@ -81,23 +81,23 @@ pub fn changed_objects(before: &Hive, after: &Hive) -> Vec<ChangedObject> {
     let mut changed: Vec<ChangedObject> =
         changed_object("", Some(before.root()), Some(after.root())).into_iter().collect();
     for class in keys::CLASSES {
-        let pairs = other_subkeys(before.key(class), after.key(class));
-        changed.extend(pairs.into_iter().filter_map(|(was, is)| changed_object(class, was, is)));
+        let pairs = diff_subkeys(before.key(class), after.key(class));
+        changed.extend(pairs.into_iter().filter_map(|(old, new)| changed_object(class, old, new)));
     }
     changed
 }
 
 /// `class` is empty for the root.
-fn changed_object(class: &str, was: Option<&Key>, is: Option<&Key>) -> Option<ChangedObject> {
-    let key = is.or(was)?;
-    let fate = match (was, is) {
+fn changed_object(class: &str, old: Option<&Key>, new: Option<&Key>) -> Option<ChangedObject> {
+    let key = new.or(old)?;
+    let fate = match (old, new) {
         (None, _) => Fate::Made,
         (_, None) => Fate::Deleted,
         _ => Fate::Changed,
     };
-    let mut values = values_of(PropertyScope::Common, was, is);
-    let (was, is) = (was.and_then(|key| key.subkey(PARAMETERS)), is.and_then(|key| key.subkey(PARAMETERS)));
-    values.extend(values_of(PropertyScope::Private, was, is));
+    let mut values = changed_values(PropertyScope::Common, old, new);
+    let (old, new) = (old.and_then(|key| key.subkey(PARAMETERS)), new.and_then(|key| key.subkey(PARAMETERS)));
+    values.extend(changed_values(PropertyScope::Private, old, new));
     if fate == Fate::Changed && values.is_empty() {
         return None;
     }
@@ -105,17 +105,17 @@ fn changed_object(class: &str, was: Option<&Key>, is: Option<&Key>) -> Option<Ch
     Some(ChangedObject { path, name: name_of(class, key), group: String::new(), fate, values })
 }
 
-fn values_of(scope: PropertyScope, was: Option<&Key>, is: Option<&Key>) -> Vec<ChangedValue> {
+fn changed_values(scope: PropertyScope, old: Option<&Key>, new: Option<&Key>) -> Vec<ChangedValue> {
     let is_configuration =
-        |name: &str| scope == PropertyScope::Private || !OF_OPERATION.iter().any(|other| equals(other, name));
-    let other = other_values(was, is).into_iter().filter(|value| is_configuration(value.name));
-    let kept = other.map(|value| ChangedValue {
+        |name: &str| scope == PropertyScope::Private || !OPERATIONAL_VALUES.iter().any(|other| equals(other, name));
+    let other = diff_values(old, new).into_iter().filter(|value| is_configuration(value.name));
+    let changes = other.map(|value| ChangedValue {
         scope,
         name: value.name.into(),
         before: value.before.cloned(),
         after: value.after.cloned(),
     });
-    kept.collect()
+    changes.collect()
 }
 
 /// The name of an object, whose key is in this class; the root is the cluster.
@@ -137,7 +137,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_change_is_told_by_object_without_what_runs_and_without_data() {
+    fn diff_ignores_runtime_state_and_application_data() {
         let now = WallTime(1);
         let mut before = Hive::new(now);
         for path in ["Groups\\1", "Resources\\2\\Parameters", "App"] {
@@ -155,7 +155,7 @@ mod tests {
         set(&mut after, "App", "data", Value::Dword(1));
         after.create_key("GroupSets\\3", now).expect("a key");
         set(&mut after, "GroupSets\\3", "Name", "all".into());
-        let told = |objects: Vec<ChangedObject>| -> Vec<String> {
+        let describe = |objects: Vec<ChangedObject>| -> Vec<String> {
             let values = |object: &ChangedObject| {
                 let names: Vec<&str> = object.values.iter().map(|value| value.name.as_str()).collect();
                 names.join(",")
@@ -163,10 +163,10 @@ mod tests {
             objects.iter().map(|it| format!("{:?} {} {}: {}", it.fate, it.path, it.name, values(it))).collect()
         };
         assert_eq!(
-            told(changed_objects(&before, &after)),
+            describe(changed_objects(&before, &after)),
             ["Changed Groups\\1 Web: Priority", "Changed Resources\\2 page: Port", "Made GroupSets\\3 all: Name"]
         );
-        assert_eq!(told(changed_objects(&after, &before))[2], "Deleted GroupSets\\3 all: Name");
+        assert_eq!(describe(changed_objects(&after, &before))[2], "Deleted GroupSets\\3 all: Name");
         assert!(changed_objects(&after, &after.clone()).is_empty());
     }
 }

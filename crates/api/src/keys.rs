@@ -222,7 +222,7 @@ impl Object {
 
 /// What a path of the hive means to the typed objects.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Place<'a> {
+pub enum PathKind<'a> {
     /// Data of applications: no object reads it.
     Free,
     Root,
@@ -249,23 +249,23 @@ pub enum Place<'a> {
 }
 
 /// Finds out what a path means. Empty parts are skipped, as a careful reader of paths would do it.
-pub fn place(path: &str) -> Place<'_> {
+pub fn classify_path(path: &str) -> PathKind<'_> {
     let mut parts = path.split('\\').filter(|part| !part.is_empty());
     let Some(first) = parts.next() else {
-        return Place::Root;
+        return PathKind::Root;
     };
     if fold::equals(first, VAULT) {
-        return Place::Vault;
+        return PathKind::Vault;
     }
     let Some(class) = class_of(first) else {
         let is_parameters = fold::equals(first, PARAMETERS) && parts.next().is_none();
-        return if is_parameters { Place::RootParameters } else { Place::Free };
+        return if is_parameters { PathKind::RootParameters } else { PathKind::Free };
     };
     match (parts.next(), parts.next(), parts.next()) {
-        (None, ..) => Place::Class(class),
-        (Some(key), None, _) => Place::Object { class, key },
-        (Some(key), Some(third), None) if fold::equals(third, PARAMETERS) => Place::Parameters { class, key },
-        (Some(key), Some(_), _) => Place::Below { class, key },
+        (None, ..) => PathKind::Class(class),
+        (Some(key), None, _) => PathKind::Object { class, key },
+        (Some(key), Some(third), None) if fold::equals(third, PARAMETERS) => PathKind::Parameters { class, key },
+        (Some(key), Some(_), _) => PathKind::Below { class, key },
     }
 }
 
@@ -291,17 +291,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_is_placed_whatever_its_case_and_empty_parts() {
-        assert_eq!(place(""), Place::Root);
-        assert_eq!(place("\\"), Place::Root);
-        assert_eq!(place("App\\Groups"), Place::Free);
-        assert_eq!(place("groups"), Place::Class(GROUPS));
-        assert_eq!(place("\\GROUPS\\x"), Place::Object { class: GROUPS, key: "x" });
-        assert_eq!(place("Groupſ\\x"), Place::Object { class: GROUPS, key: "x" }, "long s folds to S");
-        assert_eq!(place("Resources\\x\\parameters"), Place::Parameters { class: RESOURCES, key: "x" });
-        assert_eq!(place("Resources\\x\\Parameters\\Deep"), Place::Below { class: RESOURCES, key: "x" });
-        assert_eq!(place("Resources\\x\\RegSync"), Place::Below { class: RESOURCES, key: "x" });
-        assert_eq!(place("Parameters"), Place::RootParameters);
-        assert_eq!(place("Parameters\\x"), Place::Free);
+    fn classify_path_ignores_case_and_empty_components() {
+        assert_eq!(classify_path(""), PathKind::Root);
+        assert_eq!(classify_path("\\"), PathKind::Root);
+        assert_eq!(classify_path("App\\Groups"), PathKind::Free);
+        assert_eq!(classify_path("groups"), PathKind::Class(GROUPS));
+        assert_eq!(classify_path("\\GROUPS\\x"), PathKind::Object { class: GROUPS, key: "x" });
+        assert_eq!(classify_path("Groupſ\\x"), PathKind::Object { class: GROUPS, key: "x" }, "long s folds to S");
+        assert_eq!(classify_path("Resources\\x\\parameters"), PathKind::Parameters { class: RESOURCES, key: "x" });
+        assert_eq!(classify_path("Resources\\x\\Parameters\\Deep"), PathKind::Below { class: RESOURCES, key: "x" });
+        assert_eq!(classify_path("Resources\\x\\RegSync"), PathKind::Below { class: RESOURCES, key: "x" });
+        assert_eq!(classify_path("Parameters"), PathKind::RootParameters);
+        assert_eq!(classify_path("Parameters\\x"), PathKind::Free);
     }
 }

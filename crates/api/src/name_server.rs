@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn properties_are_read_in_any_case_and_form() {
+    fn properties_are_case_insensitive_and_normalized() {
         let text = |text: &str| Value::Sz(text.into());
         let mut properties =
             vec![("dnsserver", text(" ns1 ")), ("DNSZONE", text("example.org.")), ("Other", text("x"))];

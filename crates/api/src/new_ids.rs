@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 /// Characters of a GUID in text.
 const GUID_LENGTH: usize = 36;
 /// Where its first hyphen stands.
-const HYPHEN: usize = 8;
+const FIRST_HYPHEN: usize = 8;
 
 /// The hive with new ids in place of these, wherever objects name them.
 pub fn renumbered(hive: &Hive, old: &[String], mut new_id: impl FnMut() -> Guid) -> Hive {
@@ -22,17 +22,17 @@ pub fn renumbered(hive: &Hive, old: &[String], mut new_id: impl FnMut() -> Guid)
     let ids: BTreeMap<Folded, String> = old.iter().map(|id| (fold(id), new_id().to_string())).collect();
     let mut builder = HiveBuilder::new(hive.root().last_write(), hive.root().security().cloned());
     for (path, key) in hive.walk() {
-        let of_objects =
+        let is_object_key =
             CLASSES.iter().any(|class| model::hive::below(&path, class).is_some_and(|rest| !rest.is_empty()));
         if !path.is_empty() {
-            let path = if of_objects { with_ids(&path, &ids) } else { path };
+            let path = if is_object_key { replace_ids(&path, &ids) } else { path };
             builder.key(&path, key.last_write(), key.security().cloned()).expect("the keys are those of a hive");
         }
         for (name, value) in key.values() {
             let value = match value {
-                Value::Sz(text) if of_objects => Value::Sz(with_ids(text, &ids)),
-                Value::MultiSz(list) if of_objects => {
-                    Value::MultiSz(list.iter().map(|text| with_ids(text, &ids)).collect())
+                Value::Sz(text) if is_object_key => Value::Sz(replace_ids(text, &ids)),
+                Value::MultiSz(list) if is_object_key => {
+                    Value::MultiSz(list.iter().map(|text| replace_ids(text, &ids)).collect())
                 }
                 other => other.clone(),
             };
@@ -42,19 +42,19 @@ pub fn renumbered(hive: &Hive, old: &[String], mut new_id: impl FnMut() -> Guid)
     builder.finish()
 }
 
-fn with_ids(text: &str, ids: &BTreeMap<Folded, String>) -> String {
-    let mut written = String::with_capacity(text.len());
+fn replace_ids(text: &str, ids: &BTreeMap<Folded, String>) -> String {
+    let mut output = String::with_capacity(text.len());
     let mut rest = text;
     while let Some(first) = rest.chars().next() {
-        let candidate = rest.get(..GUID_LENGTH).filter(|candidate| candidate.as_bytes()[HYPHEN] == b'-');
+        let candidate = rest.get(..GUID_LENGTH).filter(|candidate| candidate.as_bytes()[FIRST_HYPHEN] == b'-');
         let (id, length) = match candidate.and_then(|candidate| ids.get(&fold(candidate))) {
             Some(id) => (id.as_str(), GUID_LENGTH),
             None => (&rest[..first.len_utf8()], first.len_utf8()),
         };
-        written.push_str(id);
+        output.push_str(id);
         rest = &rest[length..];
     }
-    written
+    output
 }
 
 #[cfg(test)]
@@ -65,7 +65,7 @@ mod tests {
     const OLD: &str = "11111111-2222-3333-4444-555555555555";
 
     #[test]
-    fn an_id_is_replaced_wherever_an_object_names_it_and_nowhere_else() {
+    fn ids_are_replaced_only_in_object_keys() {
         let now = WallTime(1);
         let mut hive = Hive::new(now);
         let group = format!("Groups\\{OLD}");

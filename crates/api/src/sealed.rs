@@ -20,7 +20,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_sealed_is_told_from_what_was_not() {
+    fn sealed_text_is_distinguished_from_plain_text() {
         let all: Vec<u8> = (0..=255).collect();
         assert_eq!(from_text(&to_text(&all)), Some(all));
         assert_eq!(from_text("c2VhbGVk"), None);

@@ -31,8 +31,8 @@ pub fn number(key: &Key, name: &str) -> Option<u32> {
 /// The objects of a class in the hive that is to be reached, with what the present one has of them.
 pub fn pairs<'a>(present: &'a Hive, target: &'a Hive, class: &str) -> Vec<(Option<&'a Key>, &'a Key)> {
     let (now, then) = (present.key(class), target.key(class));
-    let of_then = then.into_iter().flat_map(Key::subkeys);
-    of_then.map(|then| (now.and_then(|now| now.subkey(then.name())), then)).collect()
+    let target_keys = then.into_iter().flat_map(Key::subkeys);
+    target_keys.map(|then| (now.and_then(|now| now.subkey(then.name())), then)).collect()
 }
 
 /// The group that lists each resource, by ids.

@@ -6,15 +6,15 @@
 use quorate_client::{Cluster, GroupState, Refusal, ResourceState, properties};
 use std::time::Duration;
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const ONLINE_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[tokio::main]
 async fn main() {
-    let done = async {
+    let result = async {
         let cluster = Cluster::connect().await?;
         tour(&cluster).await
     };
-    if let Err(refusal) = done.await {
+    if let Err(refusal) = result.await {
         eprintln!("{} ({}); try: {}", refusal.message, refusal.code, refusal.next);
         std::process::exit(1);
     }
@@ -38,15 +38,15 @@ pub async fn tour(cluster: &Cluster) -> Result<(), Refusal> {
     group.set(properties::group::FAILOVER_THRESHOLD, 3_u32).await?;
     assert_eq!(group.get(properties::group::FAILOVER_THRESHOLD).await?, 3);
 
-    let mut happened = cluster.notifications(&[quorate_client::object_type::GROUP]).await?;
+    let mut notifications = cluster.notifications(&[quorate_client::object_type::GROUP]).await?;
     group.online().await?;
-    group.wait_for(GroupState::Online, PATIENCE).await?;
+    group.wait_for(GroupState::Online, ONLINE_TIMEOUT).await?;
     println!("Tour is online on {}", group.owner().await?.name().await?);
 
     // To another node, whichever the cluster chooses.
     group.move_to(None).await?;
     loop {
-        let notification = happened.next().await?;
+        let notification = notifications.next().await?;
         if notification.object_id == group.id() && group.state().await? == GroupState::Online {
             break;
         }
@@ -57,7 +57,7 @@ pub async fn tour(cluster: &Cluster) -> Result<(), Refusal> {
     let id = group.id().to_owned();
     group.destroy().await?;
     while cluster.group(&id).await.is_ok() {
-        happened.next().await?;
+        notifications.next().await?;
     }
     Ok(())
 }

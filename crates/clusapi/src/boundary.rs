@@ -42,20 +42,20 @@ impl From<Refusal> for Fail {
     }
 }
 
-pub type Answer<T> = Result<T, Fail>;
+pub type Win32Result<T> = Result<T, Fail>;
 
 /// A success that has a code.
-pub trait Outcome {
+pub trait SuccessCode {
     fn code(self) -> u32;
 }
 
-impl Outcome for () {
+impl SuccessCode for () {
     fn code(self) -> u32 {
         0
     }
 }
 
-impl Outcome for Reply {
+impl SuccessCode for Reply {
     fn code(self) -> u32 {
         match self {
             Reply::Done => 0,
@@ -66,68 +66,68 @@ impl Outcome for Reply {
 }
 
 /// Runs a function's body. A panic is ERROR_INTERNAL_ERROR, and goes no further.
-fn run<T>(body: impl FnOnce() -> Answer<T>) -> Result<T, u32> {
-    let answer = catch_unwind(AssertUnwindSafe(body)).unwrap_or(Err(Fail(Win32Code::ERROR_INTERNAL_ERROR)));
-    answer.map_err(|Fail(code)| {
+fn run<T>(body: impl FnOnce() -> Win32Result<T>) -> Result<T, u32> {
+    let result = catch_unwind(AssertUnwindSafe(body)).unwrap_or(Err(Fail(Win32Code::ERROR_INTERNAL_ERROR)));
+    result.map_err(|Fail(code)| {
         set_last_error(code.number());
-        #[cfg(feature = "witness")]
-        crate::witness::failed(code.number());
+        #[cfg(feature = "call-coverage")]
+        crate::call_coverage::record_failure(code.number());
         code.number()
     })
 }
 
 /// "u32 Win32 code"
-pub fn code<T: Outcome>(body: impl FnOnce() -> Answer<T>) -> u32 {
-    run(body).map_or_else(|code| code, Outcome::code)
+pub fn code<T: SuccessCode>(body: impl FnOnce() -> Win32Result<T>) -> u32 {
+    run(body).map_or_else(|code| code, SuccessCode::code)
 }
 
 /// "none (void)": a failure is in the last error alone.
-pub fn nothing(body: impl FnOnce() -> Answer<()>) {
+pub fn void(body: impl FnOnce() -> Win32Result<()>) {
     code(body);
 }
 
 /// "i32 (LONG) Win32 code"
-pub fn long<T: Outcome>(body: impl FnOnce() -> Answer<T>) -> i32 {
+pub fn long<T: SuccessCode>(body: impl FnOnce() -> Win32Result<T>) -> i32 {
     code(body).cast_signed()
 }
 
 /// "BOOL + last error", "BOOL answer"
-pub fn truth(body: impl FnOnce() -> Answer<bool>) -> i32 {
+pub fn boolean(body: impl FnOnce() -> Win32Result<bool>) -> i32 {
     run(body).map_or(0, i32::from)
 }
 
 /// "handle, null + last error"
-pub fn handle(body: impl FnOnce() -> Answer<isize>) -> isize {
+pub fn handle(body: impl FnOnce() -> Win32Result<isize>) -> isize {
     run(body).unwrap_or(0)
 }
 
 /// As [`handle`], for the kind that is a pointer to C.
-pub fn key(body: impl FnOnce() -> Answer<isize>) -> *mut core::ffi::c_void {
+pub fn key(body: impl FnOnce() -> Win32Result<isize>) -> *mut core::ffi::c_void {
     std::ptr::without_provenance_mut(handle(body).cast_unsigned())
 }
 
 /// "handle of a file, all ones + last error"
-pub fn file(body: impl FnOnce() -> Answer<isize>) -> *mut core::ffi::c_void {
+pub fn file(body: impl FnOnce() -> Win32Result<isize>) -> *mut core::ffi::c_void {
     std::ptr::without_provenance_mut(run(body).unwrap_or(-1).cast_unsigned())
 }
 
 /// "state enum, -1 + last error"
-pub fn state(body: impl FnOnce() -> Answer<i32>) -> i32 {
+pub fn state(body: impl FnOnce() -> Win32Result<i32>) -> i32 {
     run(body).unwrap_or(-1)
 }
 
 /// "u32 count"
-pub fn count(body: impl FnOnce() -> Answer<u32>) -> u32 {
+pub fn count(body: impl FnOnce() -> Win32Result<u32>) -> u32 {
     run(body).unwrap_or(0)
 }
 
 /// "DWORD, all ones + last error"
-pub fn number(body: impl FnOnce() -> Answer<u32>) -> u32 {
+pub fn number(body: impl FnOnce() -> Win32Result<u32>) -> u32 {
     run(body).unwrap_or(u32::MAX)
 }
 
 /// "pointer (previous handler or null)"
-pub fn pointer<T>(body: impl FnOnce() -> Answer<*mut T>) -> *mut T {
+pub fn pointer<T>(body: impl FnOnce() -> Win32Result<*mut T>) -> *mut T {
     run(body).unwrap_or(std::ptr::null_mut())
 }
 
@@ -144,8 +144,8 @@ macro_rules! exported {
             // SAFETY: the caller keeps the promise that stands at the top of this crate.
             #[allow(unused_unsafe, reason = "not every function has a pointer")]
             let function = move || $crate::boundary::$kind(move || unsafe { $body });
-            #[cfg(feature = "witness")]
-            let function = move || $crate::witness::watched(stringify!($name), function);
+            #[cfg(feature = "call-coverage")]
+            let function = move || $crate::call_coverage::record_call(stringify!($name), function);
             function()
         }
         exported! { @with_reason $($with_reason)? $name ($($argument: $type),*) -> $kind $result $body }
@@ -159,9 +159,9 @@ macro_rules! exported {
             let reason = unsafe { $crate::reason::read(lpszreason) };
             // SAFETY: as above.
             #[allow(unused_unsafe, reason = "not every function has a pointer")]
-            let function = move || $crate::boundary::$kind(move || $crate::reason::given(reason, move || unsafe { $body }));
-            #[cfg(feature = "witness")]
-            let function = move || $crate::witness::watched(stringify!($with_reason), function);
+            let function = move || $crate::boundary::$kind(move || $crate::reason::with_reason(reason, move || unsafe { $body }));
+            #[cfg(feature = "call-coverage")]
+            let function = move || $crate::call_coverage::record_call(stringify!($with_reason), function);
             function()
         }
     };
@@ -172,22 +172,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_panic_stays_here_and_is_a_code() {
+    fn panic_becomes_internal_error() {
         set_last_error(0);
         let hook = std::panic::take_hook();
         std::panic::set_hook(Box::new(|_| {}));
-        let answer = code(|| -> Answer<()> { panic!("of a test") });
+        let result = code(|| -> Win32Result<()> { panic!("of a test") });
         std::panic::set_hook(hook);
-        assert_eq!((answer, last_error()), (1359, 1359));
+        assert_eq!((result, last_error()), (1359, 1359));
     }
 
     #[test]
-    fn failures_set_the_last_error_and_successes_leave_it() {
+    fn only_failure_sets_last_error() {
         set_last_error(0);
         assert_eq!(code(|| Err::<(), _>(Win32Code::ERROR_INVALID_DATA.into())), 13);
         assert_eq!(code(|| Ok(Reply::Pending)), 997);
         assert_eq!(code(|| Ok(Reply::Stored)), 5024);
-        assert_eq!((truth(|| Ok(true)), handle(|| Ok(7)), state(|| Ok(3)), count(|| Ok(4))), (1, 7, 3, 4));
+        assert_eq!((boolean(|| Ok(true)), handle(|| Ok(7)), state(|| Ok(3)), count(|| Ok(4))), (1, 7, 3, 4));
         assert_eq!(last_error(), 13);
         assert_eq!(state(|| Err(Win32Code::ERROR_INVALID_HANDLE.into())), -1);
         assert_eq!(last_error(), 6);

@@ -1,28 +1,28 @@
 //! Why a change is made: given by the caller, or asked of the process's handler.
 
-use crate::session::{Cluster, Lent};
+use crate::ffi::marshal;
+use crate::session::{Cluster, ScopedHandle};
 use crate::sys::*;
-use crate::text;
 use model::Reason;
-use model::request::REASON_CHARACTERS;
+use model::request::REASON_CHARS_MAX;
 use std::cell::RefCell;
 use std::sync::{Mutex, PoisonError};
 
 /// Room for what a handler writes, with the terminator.
-const ROOM: u32 = REASON_CHARACTERS as u32 + 1;
+const CAPACITY: u32 = REASON_CHARS_MAX as u32 + 1;
 
 thread_local! {
     /// Of the call that this thread is making.
-    static CURRENT: RefCell<Said> = const { RefCell::new(Said::Nothing) };
+    static CURRENT: RefCell<CallReason> = const { RefCell::new(CallReason::Unset) };
 }
 
 /// What is known of the reason.
 #[derive(Clone, PartialEq, Eq, Debug)]
-enum Said {
-    Nothing,
+enum CallReason {
+    Unset,
     Reason(Reason),
     /// The handler is being asked: what it changes itself has no reason, or it would be asked again without end.
-    Asking,
+    InHandler,
 }
 
 /// The structure belongs to the caller, who keeps it until another one, or null, replaces it.
@@ -48,51 +48,51 @@ exported! {
 /// Null, or a text that ends in a NUL.
 pub unsafe fn read(text: PCWSTR) -> Option<Reason> {
     // SAFETY: as above.
-    let text = unsafe { text::read_or_null(text) }.ok().flatten()?;
+    let text = unsafe { marshal::read_opt_str(text) }.ok().flatten()?;
     Reason::new(&text)
 }
 
 /// Makes a call whose changes have this reason.
-pub fn given<T>(reason: Option<Reason>, call: impl FnOnce() -> T) -> T {
-    let _before = during(reason.map_or(Said::Nothing, Said::Reason));
+pub fn with_reason<T>(reason: Option<Reason>, call: impl FnOnce() -> T) -> T {
+    let _restore = set_scoped(reason.map_or(CallReason::Unset, CallReason::Reason));
     call()
 }
 
 /// The reason for a change that is about to be made; empty for none.
-pub fn of_change(cluster: &Cluster) -> String {
-    match CURRENT.with_borrow(Said::clone) {
-        Said::Reason(reason) => reason.to_string(),
-        Said::Asking => String::new(),
-        Said::Nothing => ask(cluster).unwrap_or_default(),
+pub fn for_change(cluster: &Cluster) -> String {
+    match CURRENT.with_borrow(CallReason::clone) {
+        CallReason::Reason(reason) => reason.to_string(),
+        CallReason::InHandler => String::new(),
+        CallReason::Unset => call_handler(cluster).unwrap_or_default(),
     }
 }
 
 /// Calls the handler, if there is one, with a handle of the cluster that is closed afterwards.
-fn ask(cluster: &Cluster) -> Option<String> {
+fn call_handler(cluster: &Cluster) -> Option<String> {
     let installed = HANDLER.lock().unwrap_or_else(PoisonError::into_inner).0;
     // SAFETY: the structure lives as long as it is installed.
     let handler = unsafe { installed.as_ref() }?;
     let (parameter, function) = (handler.lpParameter, handler.pfnHandler?);
-    let _before = during(Said::Asking);
-    let opened = Lent::new(cluster.clone());
-    let (mut buffer, mut size) = ([0_u16; ROOM as usize], ROOM);
+    let _restore = set_scoped(CallReason::InHandler);
+    let opened = ScopedHandle::new(cluster.clone());
+    let (mut buffer, mut size) = ([0_u16; CAPACITY as usize], CAPACITY);
     // SAFETY: the buffer has as much room as is said, and the handler is of the type that was promised.
     let supplied = unsafe { function(parameter, opened.handle, buffer.as_mut_ptr(), &raw mut size) };
-    let said = buffer.split(|unit| *unit == 0).next().unwrap_or_default();
-    (supplied != 0).then(|| String::from_utf16_lossy(said))
+    let written = buffer.split(|unit| *unit == 0).next().unwrap_or_default();
+    (supplied != 0).then(|| String::from_utf16_lossy(written))
 }
 
 /// Puts back what was said before.
-struct Before(Said);
+struct RestoreGuard(CallReason);
 
-impl Drop for Before {
+impl Drop for RestoreGuard {
     fn drop(&mut self) {
-        CURRENT.set(std::mem::replace(&mut self.0, Said::Nothing));
+        CURRENT.set(std::mem::replace(&mut self.0, CallReason::Unset));
     }
 }
 
-fn during(said: Said) -> Before {
-    Before(CURRENT.replace(said))
+fn set_scoped(reason: CallReason) -> RestoreGuard {
+    RestoreGuard(CURRENT.replace(reason))
 }
 
 #[cfg(test)]
@@ -100,18 +100,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_reason_holds_for_its_call_alone() {
+    fn reason_is_scoped_to_its_call() {
         let reason = Reason::new("kernel update");
-        let inside = given(reason.clone(), || {
-            let nested = given(None, || CURRENT.with_borrow(Said::clone));
-            (nested, CURRENT.with_borrow(Said::clone))
+        let observed = with_reason(reason.clone(), || {
+            let nested = with_reason(None, || CURRENT.with_borrow(CallReason::clone));
+            (nested, CURRENT.with_borrow(CallReason::clone))
         });
-        assert_eq!(inside, (Said::Nothing, reason.map_or(Said::Nothing, Said::Reason)));
-        assert_eq!(CURRENT.with_borrow(Said::clone), Said::Nothing);
+        assert_eq!(observed, (CallReason::Unset, reason.map_or(CallReason::Unset, CallReason::Reason)));
+        assert_eq!(CURRENT.with_borrow(CallReason::clone), CallReason::Unset);
     }
 
     #[test]
-    fn what_is_no_text_is_no_reason() {
+    fn invalid_text_is_no_reason() {
         // SAFETY: null, or ended by NUL.
         unsafe {
             assert_eq!(read(std::ptr::null()), None);

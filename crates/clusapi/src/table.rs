@@ -12,11 +12,12 @@ pub struct Area {
 
 macro_rules! functions {
     ($($area:literal {
-        $(in $module:ident: $($function:ident)*;)*
+        $(in $($module:ident)::+: $($function:ident)*;)*
     })*) => {
-        $($($(
-            const _: crate::sys::$function = crate::$module::$function;
-        )*)*)*
+        $($(const _: () = {
+            use crate::$($module)::+ as module;
+            $(const _: crate::sys::$function = module::$function;)*
+        };)*)*
 
         /// All areas, in the order of the page.
         pub const AREAS: &[Area] = &[$(Area { name: $area, functions: &[$($(stringify!($function),)*)*] }),*];
@@ -25,10 +26,10 @@ macro_rules! functions {
 
 functions! {
     "Cluster" {
-        in backup:
+        in cluster::backup:
             BackupClusterDatabase
             RestoreClusterDatabase;
-        in connection:
+        in cluster::connection:
             CloseCluster
             GetClusterInformation
             GetClusterQuorumResource
@@ -40,51 +41,51 @@ functions! {
         in control:
             ClusterControl
             ClusterControlEx;
-        in core_objects:
+        in resutils::core_objects:
             ResUtilGetCoreClusterResources
             ResUtilGetCoreClusterResourcesEx
             ResUtilGetCoreGroup;
-        in enumeration:
+        in objects::enumeration:
             ClusterCloseEnum
             ClusterEnum
             ClusterGetEnumCount
             ClusterOpenEnum;
-        in enumeration_ex:
+        in objects::enumeration_ex:
             ClusterCloseEnumEx
             ClusterEnumEx
             ClusterGetEnumCountEx
             ClusterOpenEnumEx;
-        in lifecycle:
+        in cluster::lifecycle:
             CreateCluster
             DestroyCluster;
-        in quorum:
+        in cluster::quorum:
             SetClusterQuorumResource
             SetClusterQuorumResourceEx;
-        in role:
+        in resutils::role:
             ResUtilGetClusterRoleState;
     }
     "Nodes" {
-        in callback:
+        in resutils::enum_callbacks:
             ResUtilNodeEnum;
         in control:
             ClusterNodeControl
             ClusterNodeControlEx;
-        in enumeration:
+        in objects::enumeration:
             ClusterNodeCloseEnum
             ClusterNodeEnum
             ClusterNodeGetEnumCount
             ClusterNodeOpenEnum;
-        in enumeration_ex:
+        in objects::enumeration_ex:
             ClusterNodeCloseEnumEx
             ClusterNodeEnumEx
             ClusterNodeGetEnumCountEx
             ClusterNodeOpenEnumEx;
-        in lifecycle:
+        in cluster::lifecycle:
             AddClusterNode
             AddClusterNodeEx
             ClusterNodeReplacement
             GetNodeClusterState;
-        in node:
+        in objects::node:
             CloseClusterNode
             EvictClusterNode
             EvictClusterNodeEx
@@ -103,23 +104,23 @@ functions! {
             ResumeClusterNodeEx2;
     }
     "Groups" {
-        in callback:
+        in resutils::enum_callbacks:
             ResUtilEnumGroups
             ResUtilEnumGroupsEx;
         in control:
             ClusterGroupControl
             ClusterGroupControlEx;
-        in enumeration:
+        in objects::enumeration:
             ClusterGroupCloseEnum
             ClusterGroupEnum
             ClusterGroupGetEnumCount
             ClusterGroupOpenEnum;
-        in enumeration_ex:
+        in objects::enumeration_ex:
             ClusterGroupCloseEnumEx
             ClusterGroupEnumEx
             ClusterGroupGetEnumCountEx
             ClusterGroupOpenEnumEx;
-        in group:
+        in objects::group:
             CancelClusterGroupOperation
             CloseClusterGroup
             CreateClusterGroup
@@ -148,7 +149,7 @@ functions! {
             SetClusterGroupNameEx
             SetClusterGroupNodeList
             SetClusterGroupNodeListEx;
-        in group_dependencies:
+        in objects::group_dependencies:
             AddClusterGroupDependency
             AddClusterGroupDependencyEx
             AddClusterGroupToGroupSetDependency
@@ -161,7 +162,7 @@ functions! {
             SetGroupDependencyExpressionEx;
     }
     "Group sets" {
-        in group_set:
+        in objects::group_set:
             AddClusterGroupSetDependency
             AddClusterGroupSetDependencyEx
             AddCrossClusterGroupSetDependency
@@ -190,7 +191,7 @@ functions! {
             ClusterGroupSetControlEx;
     }
     "Affinity rules" {
-        in affinity:
+        in objects::affinity_rule:
             ClusterAddGroupToAffinityRule
             ClusterCreateAffinityRule
             ClusterRemoveAffinityRule
@@ -204,7 +205,7 @@ functions! {
             ClusterResourceControlAsUser
             ClusterResourceControlAsUserEx
             ClusterResourceControlEx;
-        in dependency:
+        in objects::resource_dependencies:
             AddClusterResourceDependency
             AddClusterResourceDependencyEx
             CanResourceBeDependent
@@ -213,17 +214,17 @@ functions! {
             RemoveClusterResourceDependency
             RemoveClusterResourceDependencyEx
             SetClusterResourceDependencyExpression;
-        in enumeration:
+        in objects::enumeration:
             ClusterResourceCloseEnum
             ClusterResourceEnum
             ClusterResourceGetEnumCount
             ClusterResourceOpenEnum;
-        in enumeration_ex:
+        in objects::enumeration_ex:
             ClusterResourceCloseEnumEx
             ClusterResourceEnumEx
             ClusterResourceGetEnumCountEx
             ClusterResourceOpenEnumEx;
-        in resource:
+        in objects::resource:
             AddClusterResourceNode
             AddClusterResourceNodeEx
             ChangeClusterResourceGroup
@@ -262,12 +263,12 @@ functions! {
             ClusterResourceTypeControlAsUser
             ClusterResourceTypeControlAsUserEx
             ClusterResourceTypeControlEx;
-        in enumeration:
+        in objects::enumeration:
             ClusterResourceTypeCloseEnum
             ClusterResourceTypeEnum
             ClusterResourceTypeGetEnumCount
             ClusterResourceTypeOpenEnum;
-        in resource_type:
+        in objects::resource_type:
             CreateClusterResourceType
             CreateClusterResourceTypeEx
             DeleteClusterResourceType
@@ -275,12 +276,12 @@ functions! {
             ResUtilResourceTypesEqual;
     }
     "Networks" {
-        in connection:
+        in cluster::connection:
             SetClusterNetworkPriorityOrder;
         in control:
             ClusterNetworkControl
             ClusterNetworkControlEx;
-        in network:
+        in objects::network:
             CloseClusterNetwork
             ClusterNetworkCloseEnum
             ClusterNetworkEnum
@@ -298,7 +299,7 @@ functions! {
         in control:
             ClusterNetInterfaceControl
             ClusterNetInterfaceControlEx;
-        in net_interface:
+        in objects::net_interface:
             CloseClusterNetInterface
             ClusterNetInterfaceCloseEnum
             ClusterNetInterfaceEnum
@@ -310,7 +311,7 @@ functions! {
             OpenClusterNetInterfaceEx;
     }
     "Registry" {
-        in key:
+        in registry::key:
             ClusterRegCloseKey
             ClusterRegCreateKey
             ClusterRegCreateKeyEx
@@ -327,11 +328,11 @@ functions! {
             GetClusterResourceKey
             GetClusterResourceTypeKey
             ResUtilsDeleteKeyTree;
-        in key_security:
+        in registry::key_security:
             ClusterRegGetKeySecurity
             ClusterRegSetKeySecurity
             ClusterRegSetKeySecurityEx;
-        in value:
+        in registry::value:
             ClusterRegDeleteValue
             ClusterRegDeleteValueEx
             ClusterRegEnumValue
@@ -341,7 +342,7 @@ functions! {
             ClusterRegSyncDatabase;
     }
     "Registry batches" {
-        in batch:
+        in registry::batch:
             ClusterRegBatchAddCommand
             ClusterRegCloseBatch
             ClusterRegCloseBatchEx
@@ -352,7 +353,7 @@ functions! {
             ClusterRegCreateReadBatch
             ClusterRegReadBatchAddCommand
             ClusterRegReadBatchReplyNextCommand;
-        in batch_notify:
+        in registry::batch_notify:
             ClusterRegBatchCloseNotification
             ClusterRegBatchReadCommand
             ClusterRegCloseBatchNotifyPort
@@ -372,10 +373,10 @@ functions! {
             RegisterClusterResourceTypeNotifyV2;
     }
     "Shared volumes" {
-        in storage_node:
+        in cluster::storage_node:
             AddClusterStorageNode
             RemoveClusterStorageNode;
-        in volume:
+        in cluster::shared_volume:
             AddResourceToClusterSharedVolumes
             ClusterClearBackupStateForSharedVolume
             ClusterGetVolumeNameForVolumeMountPoint
@@ -387,7 +388,7 @@ functions! {
             RemoveResourceFromClusterSharedVolumes;
     }
     "Cloud" {
-        in cloud:
+        in cluster::cloud:
             DetermineCNOResTypeFromCluster
             DetermineCNOResTypeFromNodelist
             DetermineClusterCloudTypeFromCluster
@@ -395,19 +396,19 @@ functions! {
             GetNodeCloudTypeDW;
     }
     "Accounts" {
-        in account:
+        in cluster::account:
             ClusterSetAccountAccess
             CreateClusterNameAccount
             RemoveClusterNameAccount;
-        in connection:
+        in cluster::connection:
             SetClusterServiceAccountPassword;
     }
     "Functional level" {
-        in upgrade:
+        in cluster::upgrade:
             ClusterUpgradeFunctionalLevel;
     }
     "Cryptography" {
-        in crypto:
+        in resutils::crypto:
             CloseClusterCryptProvider
             ClusterDecrypt
             ClusterEncrypt
@@ -416,7 +417,7 @@ functions! {
             OpenClusterCryptProviderEx;
     }
     "Health faults" {
-        in health:
+        in cluster::health:
             ClusAddClusterHealthFault
             ClusGetClusterHealthFaults
             ClusRemoveClusterHealthFault
@@ -426,28 +427,28 @@ functions! {
             InitializeClusterHealthFaultArray;
     }
     "Others" {
-        in environment:
+        in resutils::environment:
             ResUtilFreeEnvironment;
-        in path:
+        in resutils::path:
             ResUtilCreateDirectoryTree
             ResUtilIsPathValid;
-        in quorum:
+        in cluster::quorum:
             ResUtilVerifyShutdownSafe;
         in reason:
             ClusapiSetReasonHandler;
-        in version_tag:
+        in resutils::paxos_tag:
             ResUtilLeftPaxosIsLessThanRight
             ResUtilPaxosComparer;
     }
     "Property lists" {
-        in cursor:
+        in properties::cursor:
             ResUtilGetBinaryProperty
             ResUtilGetDwordProperty
             ResUtilGetFileTimeProperty
             ResUtilGetLongProperty
             ResUtilGetMultiSzProperty
             ResUtilGetSzProperty;
-        in find:
+        in properties::find:
             ResUtilFindBinaryProperty
             ResUtilFindDwordProperty
             ResUtilFindExpandSzProperty
@@ -457,19 +458,19 @@ functions! {
             ResUtilFindMultiSzProperty
             ResUtilFindSzProperty
             ResUtilFindULargeIntegerProperty;
-        in parameter_block:
+        in properties::parameter_block:
             ResUtilDupParameterBlock
             ResUtilFreeParameterBlock
             ResUtilGetPropertiesToParameterBlock
             ResUtilPropertyListFromParameterBlock
             ResUtilSetPropertyParameterBlock
             ResUtilSetPropertyParameterBlockEx;
-        in private_properties:
+        in properties::private_properties:
             ResUtilEnumPrivateProperties
             ResUtilGetPrivateProperties
             ResUtilSetPrivatePropertyList
             ResUtilVerifyPrivatePropertyList;
-        in property_table:
+        in properties::property_table:
             ResUtilAddUnknownProperties
             ResUtilEnumProperties
             ResUtilGetAllProperties
@@ -483,9 +484,9 @@ functions! {
             ResUtilVerifyPropertyTable;
     }
     "Values" {
-        in expansion:
+        in properties::expand_sz:
             ResUtilExpandEnvironmentStrings;
-        in stored_value:
+        in resutils::registry_values:
             ResUtilDupString
             ResUtilGetBinaryValue
             ResUtilGetDwordValue
@@ -500,14 +501,14 @@ functions! {
             ResUtilSetValueEx;
     }
     "Searches" {
-        in callback:
+        in resutils::enum_callbacks:
             ResUtilEnumResources
             ResUtilEnumResourcesEx
             ResUtilEnumResourcesEx2
             ResUtilResourceDepEnum;
-        in environment:
+        in resutils::environment:
             ResUtilGetEnvironmentWithNetName;
-        in search:
+        in resutils::dependency_search:
             ResUtilFindDependentDiskResourceDriveLetter
             ResUtilGetResourceDependency
             ResUtilGetResourceDependencyByClass
@@ -521,7 +522,7 @@ functions! {
             ResUtilIsResourceClassEqual;
     }
     "Services of the system" {
-        in system_service:
+        in resutils::system_service:
             ResUtilRemoveResourceServiceEnvironment
             ResUtilSetResourceServiceEnvironment
             ResUtilSetResourceServiceStartParameters
@@ -534,7 +535,7 @@ functions! {
             ResUtilVerifyService;
     }
     "Worker threads" {
-        in worker:
+        in resutils::worker:
             ClusWorkerCheckTerminate
             ClusWorkerCreate
             ClusWorkerTerminate
@@ -542,7 +543,7 @@ functions! {
             ClusWorkersTerminate;
     }
     "Application instances" {
-        in app_instance:
+        in cluster::app_instance:
             QueryAppInstanceVersion
             RegisterAppInstance
             RegisterAppInstanceVersion

@@ -37,20 +37,20 @@ fn path(n: u32) -> String {
 }
 
 fn write(hive: &mut Hive, paths: &[String], clone_every: Option<u32>, what: &str) {
-    let mut kept = hive.clone();
+    let mut snapshot = hive.clone();
     if clone_every.is_none() {
-        drop(std::mem::replace(&mut kept, Hive::new(WallTime(0))));
+        drop(std::mem::replace(&mut snapshot, Hive::new(WallTime(0))));
     }
-    let start = processor_time();
+    let start = cpu_time();
     for (n, path) in (0..WRITES).zip(paths.iter().cycle()) {
         if clone_every.is_some_and(|every| n % every == 0) {
-            kept = hive.clone();
+            snapshot = hive.clone();
         }
         hive.set_value(path, "PersistentState", Value::Dword(n), WallTime(1)).expect("the key exists");
     }
-    let seconds = (processor_time() - start).as_secs_f64();
+    let seconds = (cpu_time() - start).as_secs_f64();
     println!("{:>12.0} set_value/s  {what}", f64::from(WRITES) / seconds);
-    drop(kept);
+    drop(snapshot);
 }
 
 fn build() {
@@ -58,7 +58,7 @@ fn build() {
     const VALUES_PER_KEY: u32 = 100;
     let value = || Value::Sz("x".repeat(64));
     let mut values: Vec<_> = (0..KEYS * VALUES_PER_KEY).map(|_| value()).collect();
-    let start = processor_time();
+    let start = cpu_time();
     let mut builder = HiveBuilder::new(WallTime(0), None);
     builder.key("Keys", WallTime(0), None).expect("in order");
     for key in 0..KEYS {
@@ -68,14 +68,14 @@ fn build() {
         }
     }
     let hive = builder.finish();
-    println!("{:>12} ms to build 1,000,000 values of 64 bytes", (processor_time() - start).as_millis());
-    let start = processor_time();
+    println!("{:>12} ms to build 1,000,000 values of 64 bytes", (cpu_time() - start).as_millis());
+    let start = cpu_time();
     let bytes: usize = hive.walk().flat_map(|(_, key)| key.values()).map(|(_, value)| value.size()).sum();
-    println!("{:>12} ms to walk them ({bytes} bytes)", (processor_time() - start).as_millis());
+    println!("{:>12} ms to walk them ({bytes} bytes)", (cpu_time() - start).as_millis());
 }
 
 /// What this thread has used so far.
-fn processor_time() -> Duration {
+fn cpu_time() -> Duration {
     let statistics = std::fs::read_to_string("/proc/thread-self/schedstat").expect("this is Linux");
     let nanoseconds = statistics.split(' ').next().and_then(|first| first.parse().ok());
     Duration::from_nanos(nanoseconds.expect("the first field is a number of nanoseconds"))

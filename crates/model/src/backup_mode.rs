@@ -30,9 +30,9 @@ impl BackupMode {
         let on = u32::from_le_bytes(*on);
         let units = name.as_chunks::<2>().0.iter().map(|unit| u16::from_le_bytes(*unit)).take_while(|unit| *unit != 0);
         let volume: Vec<u16> = units.collect();
-        let has_end = 2 * volume.len() < NAME_BYTES;
+        let is_terminated = 2 * volume.len() < NAME_BYTES;
         let volume = String::from_utf16(&volume).ok()?;
-        (on <= 1 && name.len() == NAME_BYTES && has_end).then(|| BackupMode {
+        (on <= 1 && name.len() == NAME_BYTES && is_terminated).then(|| BackupMode {
             on: on == 1,
             seconds: u32::from_le_bytes(*seconds),
             volume,
@@ -45,7 +45,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_is_read_as_it_was_written() {
+    fn backup_mode_round_trips() {
         for (on, seconds, volume) in [(true, 60, "Volume1"), (false, 0, "")] {
             let mode = BackupMode { on, seconds, volume: volume.into() };
             let bytes = mode.to_bytes();

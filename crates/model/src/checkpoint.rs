@@ -9,7 +9,7 @@ pub const FILE_BYTES_MAX: usize = 512 * 1024;
 pub const FILES_BYTES_MAX: usize = 2 * 1024 * 1024;
 
 /// Why a file is not kept that would fit alone.
-pub fn too_much() -> String {
+pub fn total_size_error() -> String {
     format!("all files of a resource together have at most {FILES_BYTES_MAX} bytes")
 }
 

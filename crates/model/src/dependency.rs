@@ -9,9 +9,9 @@ mod conjunction;
 pub use conjunction::{parse_all, write_all};
 
 use crate::code::Win32Code;
+use crate::message;
 use crate::message::{Message, Refused};
 use crate::name::shorten;
-use crate::say;
 use std::fmt;
 
 /// An AND of OR sets: each set needs one of its members. No set is empty; no sets means no dependency.
@@ -46,8 +46,8 @@ impl<T> Expression<T> {
     }
 
     /// Whether every set has a member for which the question is answered yes.
-    pub fn satisfied(&self, mut is_good: impl FnMut(&T) -> bool) -> bool {
-        self.sets.iter().all(|set| set.iter().any(&mut is_good))
+    pub fn satisfied(&self, mut predicate: impl FnMut(&T) -> bool) -> bool {
+        self.sets.iter().all(|set| set.iter().any(&mut predicate))
     }
 
     /// The same expression over other names.
@@ -87,35 +87,35 @@ impl<T: fmt::Display> fmt::Display for Expression<T> {
 /// `[a] or [b] and [c]` is refused, because the grammar does not say which binds closer. Refuses
 /// ERROR_INVALID_PARAMETER with the position, in characters from 1.
 pub fn parse(text: &str) -> Result<Expression<String>, Refused> {
-    let mut reader = Reader { text, at: 0, braces: false };
+    let mut parser = Parser { text, offset: 0, braces: false };
     let mut sets: Vec<Vec<String>> = Vec::new();
-    reader.skip_blanks();
-    if reader.at == text.len() {
+    parser.skip_whitespace();
+    if parser.offset == text.len() {
         return Ok(Expression { sets });
     }
     // What joins the terms outside parentheses: nothing yet, `and` or `or`.
     let mut joined_by = None;
     let mut last_was_group = false;
     loop {
-        reader.skip_blanks();
-        let (start, term) = (reader.at, reader.term()?);
+        parser.skip_whitespace();
+        let (start, term) = (parser.offset, parser.term()?);
         match joined_by {
             Some(Token::Or) if last_was_group || term.is_group => {
-                return Err(reader.refuse(start, say!(ParenthesesBesideOr)));
+                return Err(parser.error(start, message!(ParenthesesBesideOr)));
             }
             Some(Token::Or) => sets.last_mut().expect("a term came before \"or\"").extend(term.names),
             _ => sets.push(term.names),
         }
         last_was_group = term.is_group;
-        let (start, token) = reader.token()?;
+        let (start, token) = parser.token()?;
         match token {
             Token::End => return Ok(Expression { sets }),
             Token::And | Token::Or if joined_by.is_none() => joined_by = Some(token),
             Token::And | Token::Or if joined_by.as_ref() == Some(&token) => {}
             Token::And | Token::Or => {
-                return Err(reader.refuse(start, say!(AndWithOrNeedsParentheses)));
+                return Err(parser.error(start, message!(AndWithOrNeedsParentheses)));
             }
-            _ => return Err(reader.refuse(start, say!(AndOrOrEndExpected))),
+            _ => return Err(parser.error(start, message!(AndOrOrEndExpected))),
         }
     }
 }
@@ -150,20 +150,20 @@ enum Token {
     End,
 }
 
-struct Reader<'a> {
+struct Parser<'a> {
     text: &'a str,
     /// In bytes, always at the start of a character.
-    at: usize,
+    offset: usize,
     /// Braces are known.
     braces: bool,
 }
 
-impl Reader<'_> {
+impl Parser<'_> {
     fn term(&mut self) -> Result<Term, Refused> {
         match self.token()? {
             (_, Token::Name(name)) => Ok(Term { names: vec![name], is_group: false }),
             (_, Token::Open) => self.group(),
-            (start, _) => Err(self.refuse(start, say!(NameExpected { kind: "resource" }))),
+            (start, _) => Err(self.error(start, message!(NameExpected { kind: "resource" }))),
         }
     }
 
@@ -173,27 +173,27 @@ impl Reader<'_> {
         loop {
             match self.token()? {
                 (_, Token::Name(name)) => names.push(name),
-                (start, Token::Open) => return Err(self.refuse(start, say!(ParenthesesInParentheses))),
-                (start, _) => return Err(self.refuse(start, say!(NameExpected { kind: "resource" }))),
+                (start, Token::Open) => return Err(self.error(start, message!(ParenthesesInParentheses))),
+                (start, _) => return Err(self.error(start, message!(NameExpected { kind: "resource" }))),
             }
             match self.token()? {
                 (_, Token::Or) => {}
                 (_, Token::Close) => return Ok(Term { names, is_group: true }),
-                (start, Token::And) => return Err(self.refuse(start, say!(AndInParentheses))),
-                (start, _) => return Err(self.refuse(start, say!(OrOrParenthesisExpected))),
+                (start, Token::And) => return Err(self.error(start, message!(AndInParentheses))),
+                (start, _) => return Err(self.error(start, message!(OrOrParenthesisExpected))),
             }
         }
     }
 
-    fn skip_blanks(&mut self) {
-        let rest = &self.text[self.at..];
-        self.at += rest.len() - rest.trim_start().len();
+    fn skip_whitespace(&mut self) {
+        let rest = &self.text[self.offset..];
+        self.offset += rest.len() - rest.trim_start().len();
     }
 
     /// The next token and where it starts.
     fn token(&mut self) -> Result<(usize, Token), Refused> {
-        self.skip_blanks();
-        let start = self.at;
+        self.skip_whitespace();
+        let start = self.offset;
         let rest = &self.text[start..];
         let (length, token) = match rest.chars().next() {
             None => (0, Token::End),
@@ -202,9 +202,9 @@ impl Reader<'_> {
             Some('{') if self.braces => (1, Token::OpenBrace),
             Some('}') if self.braces => (1, Token::CloseBrace),
             Some('[') => {
-                let end = rest.find(']').ok_or_else(|| self.refuse(start, say!(BracketIsMissing)))?;
+                let end = rest.find(']').ok_or_else(|| self.error(start, message!(BracketIsMissing)))?;
                 if rest[1..end].trim().is_empty() {
-                    return Err(self.refuse(start, say!(BracketsAreEmpty)));
+                    return Err(self.error(start, message!(BracketsAreEmpty)));
                 }
                 (end + 1, Token::Name(rest[1..end].to_owned()))
             }
@@ -214,18 +214,18 @@ impl Reader<'_> {
                     word if word.eq_ignore_ascii_case("and") => (word.len(), Token::And),
                     word if word.eq_ignore_ascii_case("or") => (word.len(), Token::Or),
                     _ => {
-                        return Err(self.refuse(start, say!(WordIsUnknown)));
+                        return Err(self.error(start, message!(WordIsUnknown)));
                     }
                 }
             }
         };
-        self.at = start + length;
+        self.offset = start + length;
         Ok((start, token))
     }
 
-    fn refuse(&self, at: usize, why: Message) -> Refused {
+    fn error(&self, at: usize, why: Message) -> Refused {
         let position = self.text[..at].chars().count() + 1;
-        let message = say!(ExpressionIsUnreadable { expression: shorten(self.text), position, why });
+        let message = message!(ExpressionIsUnreadable { expression: shorten(self.text), position, why });
         Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message)
     }
 }
@@ -235,7 +235,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parentheses_around_the_whole_are_left_out_where_they_are_in_the_way() {
+    fn outer_parentheses_are_stripped_only_if_needed() {
         for (written, plain) in [
             ("([a] and [b])", "[a] and [b]"),
             ("(([a] or [b]))", "([a] or [b])"),
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_the_grammar_and_what_administrators_write() {
+    fn parse_accepts_grammar_and_shorthand() {
         let (a, b, c) = ("a".to_owned(), "b".to_owned(), "c".to_owned());
         let both = vec![vec![a.clone()], vec![b.clone()]];
         let either = vec![vec![a.clone(), b.clone()]];
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_the_rest_and_says_where() {
+    fn parse_errors_report_their_position() {
         for (text, position) in [
             ("a", 1),
             ("[a", 1),
@@ -317,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn is_satisfied_by_one_of_each_set() {
+    fn expression_needs_one_provider_of_each_set() {
         let expression = parse("[a] and ([b] or [c])").unwrap();
         let with = |online: &[&str]| expression.satisfied(|name| online.contains(&name.as_str()));
         assert!(with(&["a", "c"]) && with(&["a", "b"]) && with(&["a", "b", "c"]));
@@ -327,13 +327,13 @@ mod tests {
 
     proptest! {
         #[test]
-        fn reads_what_it_writes(sets in vec(vec("[^\\]]{0,6}x", 1..4), 0..5)) {
+        fn expression_round_trips(sets in vec(vec("[^\\]]{0,6}x", 1..4), 0..5)) {
             let expression = Expression::from_sets(sets);
             prop_assert_eq!(parse(&expression.to_string()), Ok(expression));
         }
 
         #[test]
-        fn reads_any_text_without_harm(text in "[\\[\\]() aor&nd]{0,40}") {
+        fn arbitrary_text_does_not_panic(text in "[\\[\\]() aor&nd]{0,40}") {
             if let Ok(expression) = parse(&text) {
                 prop_assert_eq!(parse(&expression.to_string()), Ok(expression));
             }

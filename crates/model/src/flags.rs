@@ -2,7 +2,7 @@
 //!
 //! A command carries plain bits, so that those which this version does not know are refused in words instead of being lost.
 
-use crate::{Refused, Win32Code, say};
+use crate::{Refused, Win32Code, message};
 use std::ops::BitOr;
 
 macro_rules! flags {
@@ -21,7 +21,7 @@ macro_rules! flags {
                 if unknown == 0 {
                     return Ok($name(bits));
                 }
-                let message = say!(FlagsAreUnknown { request: $request, flags: format!("{unknown:#x}") });
+                let message = message!(FlagsAreUnknown { request: $request, flags: format!("{unknown:#x}") });
                 Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message))
             }
 
@@ -146,7 +146,7 @@ impl ResumeFailback {
             1 => Ok(ResumeFailback::Immediate),
             2 => Ok(ResumeFailback::Policy),
             _ => {
-                let message = say!(NoTypeOfFailback { number });
+                let message = message!(NoTypeOfFailback { number });
                 Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message))
             }
         }
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn types_of_failback_are_numbered() {
+    fn failback_types_convert_from_numbers() {
         for number in 0..3 {
             assert_eq!(ResumeFailback::from_number(number).map(|kind| kind as u32), Ok(number));
         }

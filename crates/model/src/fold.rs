@@ -176,7 +176,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn a_character_with_a_longer_upper_case_stands_for_itself() {
+    fn multi_character_uppercase_is_not_folded() {
         assert_eq!(fold("straße").as_str(), "STRAßE");
         assert!(!equals("straße", "STRASSE"));
         assert!(equals("Größe", "gRÖßE"));
@@ -194,7 +194,7 @@ mod tests {
         }
 
         #[test]
-        fn keys_order_as_their_texts_and_probes_as_keys(a in "[a-bA-Bä\\x00]{0,70}", b in "[a-bA-Bä\\x00]{0,70}", same in 0usize..70) {
+        fn keys_and_probes_order_like_folded_text(a in "[a-bA-Bä\\x00]{0,70}", b in "[a-bA-Bä\\x00]{0,70}", same in 0usize..70) {
             let b: String = a.chars().take(same).chain(b.chars()).collect();
             let (x, y) = (fold(&a), fold(&b));
             prop_assert_eq!(x.cmp(&y), x.as_str().cmp(y.as_str()));

@@ -8,11 +8,11 @@ use bytes::Bytes;
 pub const PROPERTY: &str = "ClusterHealth";
 
 /// Characters of an id and of a provider's name in UTF-16.
-pub const NAME_UNITS: usize = 255;
+pub const NAME_UNITS_MAX: usize = 255;
 /// Characters of a description in UTF-16.
-pub const DESCRIPTION_UNITS: usize = 4_096;
+pub const DESCRIPTION_UNITS_MAX: usize = 4_096;
 /// Faults that are kept at once.
-pub const FAULTS: usize = 100;
+pub const FAULTS_MAX: usize = 100;
 
 const LABELS: [&str; 7] = ["Id", "ErrorType", "ErrorCode", "Description", "Provider", "Flags", "Reserved"];
 
@@ -29,7 +29,7 @@ pub struct HealthFault {
 }
 
 impl HealthFault {
-    fn listed(&self) -> [ListedProperty; 7] {
+    fn to_properties(&self) -> [ListedProperty; 7] {
         let values = [
             PropertyValue::Sz(self.id.clone()),
             PropertyValue::Dword(self.error_type),
@@ -46,17 +46,17 @@ impl HealthFault {
 
 /// As the property holds them.
 pub fn encode(faults: &[HealthFault]) -> Bytes {
-    encode_property_list(&faults.iter().flat_map(HealthFault::listed).collect::<Vec<_>>())
+    encode_property_list(&faults.iter().flat_map(HealthFault::to_properties).collect::<Vec<_>>())
 }
 
 /// What the property holds. It may hold anything that a user has written: what is no such list has no faults in it.
 pub fn decode(value: Option<&Value>) -> Vec<HealthFault> {
     let Some(Value::Binary(bytes)) = value else { return Vec::new() };
     let list = decode_property_list(bytes).unwrap_or_default();
-    list.chunks_exact(LABELS.len()).filter_map(read).collect()
+    list.chunks_exact(LABELS.len()).filter_map(parse_fault).collect()
 }
 
-fn read(properties: &[ListedProperty]) -> Option<HealthFault> {
+fn parse_fault(properties: &[ListedProperty]) -> Option<HealthFault> {
     let mut values = properties.iter().zip(LABELS).map(|(property, label)| {
         let value = property.values.first().filter(|_| property.name == label)?;
         value.to_value()
@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn faults_survive_the_property_and_rubbish_has_none() {
+    fn faults_round_trip_and_garbage_decodes_to_none() {
         let fault = |id: &str| HealthFault {
             id: id.into(),
             error_type: 1,
@@ -96,7 +96,7 @@ mod tests {
         assert_eq!(decode(None), []);
         assert_eq!(decode(Some(&Value::Dword(1))), []);
         assert_eq!(decode(Some(&Value::Binary(Bytes::from_static(&[1, 2, 3])))), []);
-        let shuffled: Vec<_> = fault("a").listed().into_iter().rev().collect();
+        let shuffled: Vec<_> = fault("a").to_properties().into_iter().rev().collect();
         assert_eq!(decode(Some(&Value::Binary(encode_property_list(&shuffled)))), []);
     }
 }

@@ -1,7 +1,7 @@
 //! Bytes as hexadecimal digits.
 
 pub fn to_hex(bytes: &[u8]) -> String {
-    let digit = |half: u8| char::from_digit(half.into(), 16).expect("it is below 16");
+    let digit = |nibble: u8| char::from_digit(nibble.into(), 16).expect("it is below 16");
     bytes.iter().flat_map(|byte| [digit(byte >> 4), digit(byte & 15)]).collect()
 }
 
@@ -17,12 +17,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bytes_are_read_as_they_are_written() {
+    fn hex_round_trips() {
         let all: Vec<u8> = (0..=255).collect();
         assert!(to_hex(&all).starts_with("0001020304050607"));
         assert_eq!(from_hex(&to_hex(&all).to_uppercase()), Some(all));
-        for wrong in ["a", "0g", " 00", "+1", "é1"] {
-            assert_eq!(from_hex(wrong), None, "{wrong}");
+        for invalid in ["a", "0g", " 00", "+1", "é1"] {
+            assert_eq!(from_hex(invalid), None, "{invalid}");
         }
     }
 }

@@ -5,19 +5,19 @@
 //! key that neither changes, so that a snapshot, a hypothetical `apply` and an undone batch are all a `clone`.
 
 mod builder;
-mod difference;
+mod diff;
 #[cfg(test)]
 mod tests;
 
 pub use builder::HiveBuilder;
-pub use difference::{OtherValue, other_subkeys, other_values};
+pub use diff::{ValueDiff, diff_subkeys, diff_values};
 
 use crate::code::Win32Code;
 use crate::fold::{Folded, Probe, fold};
+use crate::message;
 use crate::message::{Message, Refused};
 use crate::name::shorten;
 use crate::refusal::shell_word;
-use crate::say;
 use crate::time::WallTime;
 use crate::value::Value;
 use bytes::Bytes;
@@ -28,10 +28,10 @@ use std::sync::Arc;
 pub const KEY_NAME_UNITS: usize = 255;
 
 /// Characters of a value's name in UTF-16.
-pub const VALUE_NAME_UNITS: usize = 16_383;
+pub const VALUE_NAME_UNITS_MAX: usize = 16_383;
 
 /// Keys below the root on one path: the registry's limit. It also bounds the recursion that drops a tree.
-pub const DEPTH: usize = 512;
+pub const DEPTH_MAX: usize = 512;
 
 /// Bytes of a value's data. WSFC names no limit.
 pub const VALUE_BYTES: usize = 1 << 20;
@@ -108,12 +108,12 @@ impl Hive {
     pub fn delete_key(&mut self, path: &str, tree: bool, now: WallTime) -> Result<(), Refused> {
         let key = self.key(path).ok_or_else(|| missing_key(path))?;
         if path.is_empty() {
-            return Err(Refused::new(Win32Code::ERROR_ACCESS_DENIED, say!(RootKeyStays)));
+            return Err(Refused::new(Win32Code::ERROR_ACCESS_DENIED, message!(RootKeyStays)));
         }
         if !tree && key.subkey_count() > 0 {
             let message = match key.subkey_count() {
-                1 => say!(KeyHasKeyBelow { key: shorten(path) }),
-                keys => say!(KeyHasKeysBelow { key: shorten(path), keys }),
+                1 => message!(KeyHasKeyBelow { key: shorten(path) }),
+                keys => message!(KeyHasKeysBelow { key: shorten(path), keys }),
             };
             let next = format!("quorate db delete {} --tree", shell_word(path));
             return Err(Refused::new(Win32Code::ERROR_ACCESS_DENIED, message).next(next));
@@ -182,7 +182,7 @@ impl Hive {
 
     /// Every key with its path, parents before their subkeys, siblings in folded order; the root first, with path "".
     pub fn walk(&self) -> Walk<'_> {
-        Walk { next: Some((String::new(), &self.root)), open: Vec::new() }
+        Walk { next: Some((String::new(), &self.root)), stack: Vec::new() }
     }
 
     fn key_mut(&mut self, path: &str) -> Option<&mut Key> {
@@ -281,7 +281,7 @@ impl NamedValue {
 pub struct Walk<'a> {
     next: Option<(String, &'a Key)>,
     /// For each key on the way down: its path and the subkeys that are still to come.
-    open: Vec<(String, Box<dyn Iterator<Item = &'a Key> + 'a>)>,
+    stack: Vec<(String, Box<dyn Iterator<Item = &'a Key> + 'a>)>,
 }
 
 impl<'a> Iterator for Walk<'a> {
@@ -290,14 +290,14 @@ impl<'a> Iterator for Walk<'a> {
     fn next(&mut self) -> Option<(String, &'a Key)> {
         let (path, key) = self.next.take()?;
         if key.subkey_count() > 0 {
-            self.open.push((path.clone(), Box::new(key.subkeys())));
+            self.stack.push((path.clone(), Box::new(key.subkeys())));
         }
-        while let Some((parent, subkeys)) = self.open.last_mut() {
+        while let Some((parent, subkeys)) = self.stack.last_mut() {
             if let Some(subkey) = subkeys.next() {
                 self.next = Some((join(parent, subkey.name()), subkey));
                 break;
             }
-            self.open.pop();
+            self.stack.pop();
         }
         Some((path, key))
     }
@@ -334,8 +334,8 @@ fn names(path: &str) -> impl Iterator<Item = &str> {
 fn check_path(path: &str) -> Result<(), Refused> {
     for (depth, name) in names(path).enumerate() {
         check_key_name(path, name)?;
-        if depth == DEPTH {
-            return Err(invalid(say!(PathHasTooManyNames { path: shorten(path), limit: DEPTH })));
+        if depth == DEPTH_MAX {
+            return Err(invalid(message!(PathHasTooManyNames { path: shorten(path), limit: DEPTH_MAX })));
         }
     }
     Ok(())
@@ -343,28 +343,28 @@ fn check_path(path: &str) -> Result<(), Refused> {
 
 fn check_key_name(path: &str, name: &str) -> Result<(), Refused> {
     if name.is_empty() {
-        return Err(invalid(say!(PathHasEmptyName { path: shorten(path) })));
+        return Err(invalid(message!(PathHasEmptyName { path: shorten(path) })));
     }
     if name.contains('\0') {
-        return Err(invalid(say!(PathHasNul { path: shorten(path) })));
+        return Err(invalid(message!(PathHasNul { path: shorten(path) })));
     }
     if is_longer(name, KEY_NAME_UNITS) {
-        return Err(invalid(say!(KeyNameIsTooLong { limit: KEY_NAME_UNITS, name: shorten(name) })));
+        return Err(invalid(message!(KeyNameIsTooLong { limit: KEY_NAME_UNITS, name: shorten(name) })));
     }
     Ok(())
 }
 
 /// Whether any key can hold it; refuses ERROR_INVALID_PARAMETER.
 pub fn check_value(name: &str, value: &Value) -> Result<(), Refused> {
-    if is_longer(name, VALUE_NAME_UNITS) {
-        return Err(invalid(say!(ValueNameIsTooLong { limit: VALUE_NAME_UNITS, name: shorten(name) })));
+    if is_longer(name, VALUE_NAME_UNITS_MAX) {
+        return Err(invalid(message!(ValueNameIsTooLong { limit: VALUE_NAME_UNITS_MAX, name: shorten(name) })));
     }
     if name.contains('\0') {
-        return Err(invalid(say!(ValueNameHasNul { name: shorten(name) })));
+        return Err(invalid(message!(ValueNameHasNul { name: shorten(name) })));
     }
     let bytes = value.size();
     if bytes > VALUE_BYTES {
-        return Err(invalid(say!(ValueIsTooLarge { limit: VALUE_BYTES, name: shorten(name), bytes })));
+        return Err(invalid(message!(ValueIsTooLarge { limit: VALUE_BYTES, name: shorten(name), bytes })));
     }
     Ok(())
 }
@@ -379,5 +379,5 @@ fn invalid(message: Message) -> Refused {
 }
 
 fn missing_key(path: &str) -> Refused {
-    Refused::new(Win32Code::ERROR_FILE_NOT_FOUND, say!(NoSuchKey { key: shorten(path) }))
+    Refused::new(Win32Code::ERROR_FILE_NOT_FOUND, message!(NoSuchKey { key: shorten(path) }))
 }

@@ -174,7 +174,7 @@ impl VoterId {
 
     /// A second vote of this voter, for a majority where the nodes are even.
     pub fn second(voter: VoterId) -> VoterId {
-        VoterId { node: NodeId(0), storage: SECOND | voter.node.0 << 16 | u32::from(voter.storage as u16) }
+        VoterId { node: NodeId(0), storage: SECOND_VOTE_BIT | voter.node.0 << 16 | u32::from(voter.storage as u16) }
     }
 
     /// Not a node, whose ids begin with 1: a witness, or the second vote of a node.
@@ -184,25 +184,28 @@ impl VoterId {
 
     /// Whose second vote it is.
     pub fn second_of(self) -> Option<VoterId> {
-        let is_second = self.is_extra() && self.storage & SECOND != 0;
-        is_second.then_some(VoterId { node: NodeId((self.storage & !SECOND) >> 16), storage: self.storage & 0xFFFF })
+        let is_second = self.is_extra() && self.storage & SECOND_VOTE_BIT != 0;
+        is_second.then_some(VoterId {
+            node: NodeId((self.storage & !SECOND_VOTE_BIT) >> 16),
+            storage: self.storage & 0xFFFF,
+        })
     }
 
     /// Of a witness.
     pub fn witness_place(self) -> Option<u16> {
-        (self.is_extra() && self.storage & SECOND == 0).then_some((self.storage >> 16) as u16)
+        (self.is_extra() && self.storage & SECOND_VOTE_BIT == 0).then_some((self.storage >> 16) as u16)
     }
 }
 
 /// Marks second votes. Places and nodes are fewer.
-const SECOND: u32 = 1 << 31;
+const SECOND_VOTE_BIT: u32 = 1 << 31;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn guid_reads_what_it_writes_and_the_braced_form() {
+    fn guid_round_trips_and_accepts_braces() {
         let text = "0123abcd-4567-89ab-cdef-0123456789ab";
         let guid: Guid = text.parse().unwrap();
         assert_eq!(guid.to_string(), text);
@@ -224,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn voter_id_survives_the_number() {
+    fn voter_id_round_trips() {
         let voter = VoterId { node: NodeId(7), storage: 3 };
         assert_eq!(VoterId::from_u64(voter.as_u64()), voter);
     }

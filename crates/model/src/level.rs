@@ -4,7 +4,7 @@
 //! would decide otherwise, or when an entry of the log takes a form that an older program cannot read; all nodes run one
 //! level, so that they take the same decisions. A revision counts additions that change no decision.
 //!
-//! A new level needs three things: [`THIS_PROGRAM`] goes up, what is new asks `Config::version` first, and a policy case
+//! A new level needs three things: [`SUPPORTED_VERSIONS`] goes up, what is new asks `Config::version` first, and a policy case
 //! shows it with a node that cannot run it. WSFC counts products (6 for 2008 R2 to 12 for 2025); where a program
 //! written for it has to be told a major, it is told 12, because each of our levels has what that one has.
 
@@ -25,7 +25,7 @@ pub struct VersionRange {
 }
 
 /// What this program can run.
-pub const THIS_PROGRAM: VersionRange = VersionRange { lowest: Version::FIRST, highest: Version::THIRD };
+pub const SUPPORTED_VERSIONS: VersionRange = VersionRange { lowest: Version::FIRST, highest: Version::THIRD };
 
 impl Version {
     /// That of clusters and nodes that say none.
@@ -79,7 +79,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_version_survives_the_number_and_keeps_its_order() {
+    fn version_round_trips_and_is_ordered() {
         let version = Version { level: 2, revision: 3 };
         assert_eq!(version.as_dword(), 0x0002_0003);
         assert_eq!(Version::from_dword(version.as_dword()), version);
@@ -88,12 +88,12 @@ mod tests {
     }
 
     #[test]
-    fn a_program_runs_what_lies_in_its_range() {
+    fn range_contains_versions_between_its_bounds() {
         let version = |level, revision| Version { level, revision };
         let range = VersionRange { lowest: version(1, 0), highest: version(2, 1) };
         assert!(range.contains(version(1, 7)) && range.contains(version(2, 1)));
         assert!(!range.contains(version(2, 2)) && !range.contains(version(0, 9)));
         assert_eq!(range.to_string(), "levels 1 to 2.1");
-        assert_eq!(THIS_PROGRAM.to_string(), "levels 1 to 3");
+        assert_eq!(SUPPORTED_VERSIONS.to_string(), "levels 1 to 3");
     }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 pub const NONE: u32 = 0xFFFF_FFFF;
 
 /// The number, or `None` where it has none.
-pub fn of_number(number: u32) -> Option<u32> {
+pub fn from_number(number: u32) -> Option<u32> {
     (number != NONE).then_some(number)
 }
 

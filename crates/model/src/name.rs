@@ -1,14 +1,14 @@
 //! Which names an object may have (policies 24.3). Uniqueness is checked where the objects are.
 
 use crate::code::Win32Code;
+use crate::message;
 use crate::message::{Message, Refused};
-use crate::say;
 
 /// A DNS label has at most 63 characters (MAX_CLUSTERNAME_LENGTH).
-const LABEL_CHARACTERS: usize = 63;
+const LABEL_CHARS_MAX: usize = 63;
 
 /// Bytes of a resource type's name in UTF-16.
-const RESOURCE_TYPE_BYTES: usize = 514;
+const RESOURCE_TYPE_BYTES_MAX: usize = 514;
 
 /// A DNS label. Refuses ERROR_INVALID_NAME, and RPC_S_STRING_TOO_LONG beyond 63 characters.
 pub fn check_cluster_name(name: &str) -> Result<(), Refused> {
@@ -45,11 +45,11 @@ pub fn check_network_name(name: &str) -> Result<(), Refused> {
 pub fn check_resource_type_name(name: &str) -> Result<(), Refused> {
     check_not_blank("resource type", name, BLANK)?;
     if name.starts_with('\\') {
-        return Err(invalid("resource type", name, say!(ItStartsWithBackslash)));
+        return Err(invalid("resource type", name, message!(ItStartsWithBackslash)));
     }
     let bytes = name.encode_utf16().count() * 2;
-    if bytes > RESOURCE_TYPE_BYTES {
-        let message = say!(TypeNameIsTooLong { limit: RESOURCE_TYPE_BYTES, name: shorten(name), bytes });
+    if bytes > RESOURCE_TYPE_BYTES_MAX {
+        let message = message!(TypeNameIsTooLong { limit: RESOURCE_TYPE_BYTES_MAX, name: shorten(name), bytes });
         return Err(Refused::new(Win32Code::RPC_S_STRING_TOO_LONG, message));
     }
     Ok(())
@@ -59,7 +59,7 @@ pub fn check_resource_type_name(name: &str) -> Result<(), Refused> {
 pub fn check_key_name(kind: &str, name: &str) -> Result<(), Refused> {
     check_not_blank(kind, name, BLANK)?;
     match name.contains('\\') {
-        true => Err(invalid(kind, name, say!(ItHasBackslash))),
+        true => Err(invalid(kind, name, message!(ItHasBackslash))),
         false => Ok(()),
     }
 }
@@ -69,56 +69,56 @@ const BLANK: &[char] = &[' ', '\t', '\r', '\n', '\0'];
 
 fn check_not_blank(kind: &str, name: &str, blank: &[char]) -> Result<(), Refused> {
     if name.chars().all(|c| blank.contains(&c)) {
-        return Err(invalid(kind, name, say!(ItIsBlank)));
+        return Err(invalid(kind, name, message!(ItIsBlank)));
     }
     if name.contains('\0') {
-        return Err(invalid(kind, name, say!(ItContainsNul)));
+        return Err(invalid(kind, name, message!(ItContainsNul)));
     }
     Ok(())
 }
 
 fn check_label(kind: &str, name: &str) -> Result<(), Refused> {
     let characters = name.chars().count();
-    if characters > LABEL_CHARACTERS {
-        let message = say!(NameIsTooLong { kind, limit: LABEL_CHARACTERS, name: shorten(name), characters });
+    if characters > LABEL_CHARS_MAX {
+        let message = message!(NameIsTooLong { kind, limit: LABEL_CHARS_MAX, name: shorten(name), characters });
         return Err(Refused::new(Win32Code::RPC_S_STRING_TOO_LONG, message));
     }
     if name.is_empty() {
-        return Err(invalid(kind, name, say!(ItIsEmpty)));
+        return Err(invalid(kind, name, message!(ItIsEmpty)));
     }
     if let Some(c) = name.chars().find(|c| !c.is_ascii_alphanumeric() && *c != '-') {
-        return Err(invalid(kind, name, say!(ItHasCharacter { character: format!("{c:?}") })));
+        return Err(invalid(kind, name, message!(ItHasCharacter { character: format!("{c:?}") })));
     }
     if name.starts_with('-') || name.ends_with('-') {
-        return Err(invalid(kind, name, say!(ItHasHyphenAtItsEnd)));
+        return Err(invalid(kind, name, message!(ItHasHyphenAtItsEnd)));
     }
     Ok(())
 }
 
 fn invalid(kind: &str, name: &str, why: Message) -> Refused {
     let article = if kind.starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
-    let message = say!(CannotName { name: shorten(name), object: format!("{article} {kind}"), why });
+    let message = message!(CannotName { name: shorten(name), object: format!("{article} {kind}"), why });
     Refused::new(Win32Code::ERROR_INVALID_NAME, message)
 }
 
 /// A name as a sentence quotes it: cut when it is long, and without control characters, which would break the line.
 pub fn shorten(name: &str) -> String {
-    cut(name, 80)
+    truncate(name, 80)
 }
 
 /// The text as part of one line, cut after so many characters.
-pub fn cut(text: &str, shown_characters: usize) -> String {
-    if text.len() <= shown_characters && text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+pub fn truncate(text: &str, max_chars: usize) -> String {
+    if text.len() <= max_chars && text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
         return text.to_owned();
     }
     let mut shown = String::new();
-    for c in text.chars().take(shown_characters) {
+    for c in text.chars().take(max_chars) {
         match c.is_control() {
             true => shown.extend(c.escape_debug()),
             false => shown.push(c),
         }
     }
-    if text.chars().nth(shown_characters).is_some() {
+    if text.chars().nth(max_chars).is_some() {
         shown.push('…');
     }
     shown
@@ -129,7 +129,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_quoted_name_is_one_short_line() {
+    fn shorten_truncates_and_escapes() {
         assert_eq!(shorten("a\\b \"Größe\""), "a\\b \"Größe\"");
         assert_eq!(shorten("a\nb\0"), "a\\nb\\0");
         assert_eq!(shorten(&"x".repeat(10_000)).chars().count(), 81);
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cluster_name_is_a_dns_label() {
+    fn cluster_and_node_names_are_dns_labels() {
         let longest = "a".repeat(63);
         for (name, expected) in [
             ("c1", 0),
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn groups_resources_and_networks_take_any_name_that_shows() {
+    fn object_names_must_not_be_blank() {
         for name in ["Web", " Web server ", "Größe 網路 🙂", "a\\b\"c]", &"x".repeat(255)] {
             assert_eq!(code(check_group_name(name)), 0, "{name}");
             assert_eq!(code(check_resource_name(name)), 0, "{name}");
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn a_resource_type_name_is_also_a_key_name() {
+    fn resource_type_names_follow_key_name_rules() {
         assert_eq!(code(check_resource_type_name("Generic Application")), 0);
         assert_eq!(code(check_resource_type_name("\\x")), 123);
         assert_eq!(code(check_resource_type_name(&"é".repeat(257))), 0);
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_quotes_a_long_name_in_short() {
+    fn refusal_truncates_long_names() {
         let refusal = check_cluster_name(&"a".repeat(100_000)).unwrap_err();
         assert!(refusal.message.to_string().len() < 300, "{}", refusal.message.to_string().len());
     }

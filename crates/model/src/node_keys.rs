@@ -64,15 +64,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_are_read_as_they_are_written() {
+    fn keys_round_trip() {
         let keys = NodeKeys { sealing: std::array::from_fn(|i| i as u8), signing: [0xAB; 32] };
         let text = keys.to_string();
         assert!(text.starts_with("000102") && text.ends_with("abab"), "{text}");
         assert_eq!(text.parse(), Ok(keys));
         assert_eq!(format!(" {}\n", text.to_uppercase()).parse(), Ok(keys));
         assert_eq!(NodeKeys::from_bytes(&keys.to_bytes()), Some(keys));
-        for wrong in ["", &text[1..], &format!("{text}00"), &text.replace('a', "x"), "é"] {
-            assert_eq!(wrong.parse::<NodeKeys>(), Err(NotNodeKeys), "{wrong}");
+        for invalid in ["", &text[1..], &format!("{text}00"), &text.replace('a', "x"), "é"] {
+            assert_eq!(invalid.parse::<NodeKeys>(), Err(NotNodeKeys), "{invalid}");
         }
     }
 }

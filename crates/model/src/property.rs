@@ -12,14 +12,14 @@ mod tables;
 mod tests;
 
 pub use markdown::markdown;
-pub use number::{number_word, numbers_of, read_number, read_switch};
+pub use number::{describe_range, parse_number, parse_switch, value_label};
 
 use crate::ObjectKind;
 use crate::code::Win32Code;
 use crate::fold;
+use crate::message;
 use crate::message::{Message, Refused};
 use crate::name::shorten;
-use crate::say;
 use crate::value::Value;
 use bytes::Bytes;
 use std::fmt;
@@ -157,25 +157,25 @@ pub fn find(table: &'static [Property], name: &str) -> Option<&'static Property>
 pub fn check(property: &Property, value: &Value) -> Result<(), Refused> {
     let name = property.name;
     if property.access == Access::ReadOnly {
-        let message = say!(PropertyIsSetByCluster { name });
+        let message = message!(PropertyIsSetByCluster { name });
         return Err(Refused::new(Win32Code::ERROR_RESOURCE_PROPERTY_UNCHANGEABLE, message));
     }
     let expected = property.syntax.value_type_name();
     if value.type_name() != expected {
-        let message = say!(PropertyHasOtherType { name, expected, given: described(value) });
+        let message = message!(PropertyHasOtherType { name, expected, given: describe_value(value) });
         return Err(Refused::new(Win32Code::ERROR_CLUSTER_PROPERTY_DATA_TYPE_MISMATCH, message));
     }
     match value {
         Value::Dword(number) => check_number(property, u64::from(*number)),
         Value::Qword(number) => check_number(property, *number),
         Value::Sz(text) | Value::ExpandSz(text) if text.contains('\0') => {
-            Err(bad_text(say!(PropertyCannotContainNul { name })))
+            Err(invalid_string(message!(PropertyCannotContainNul { name })))
         }
         Value::MultiSz(list) if list.iter().any(|text| text.contains('\0')) => {
-            Err(bad_text(say!(PropertyCannotContainNul { name })))
+            Err(invalid_string(message!(PropertyCannotContainNul { name })))
         }
         Value::MultiSz(list) if list.iter().any(String::is_empty) => {
-            Err(bad_text(say!(PropertyCannotContainEmpty { name })))
+            Err(invalid_string(message!(PropertyCannotContainEmpty { name })))
         }
         Value::Sz(_) | Value::ExpandSz(_) | Value::MultiSz(_) | Value::Binary(_) => Ok(()),
     }
@@ -207,23 +207,23 @@ fn check_number(property: &Property, number: u64) -> Result<(), Refused> {
         "" => property.range.to_string(),
         unit => format!("{} {unit}", property.range),
     };
-    let message = say!(PropertyIsOutOfRange { name, number, range });
+    let message = message!(PropertyIsOutOfRange { name, number, range });
     Err(Refused::new(Win32Code::ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS, message))
 }
 
-fn bad_text(message: Message) -> Refused {
+fn invalid_string(message: Message) -> Refused {
     Refused::new(Win32Code::ERROR_CLUSTER_INVALID_STRING_FORMAT, message)
 }
 
 /// A value in a sentence, with its type.
-fn described(value: &Value) -> Message {
+fn describe_value(value: &Value) -> Message {
     let of_type = value.type_name();
     match value {
-        Value::Sz(text) | Value::ExpandSz(text) => say!(GivenText { of_type, text: shorten(text) }),
-        Value::Dword(number) => say!(GivenNumber { of_type, number }),
-        Value::Qword(number) => say!(GivenNumber { of_type, number }),
-        Value::MultiSz(list) => say!(GivenStrings { of_type, strings: list.len() }),
-        Value::Binary(data) => say!(GivenBytes { of_type, bytes: data.len() }),
+        Value::Sz(text) | Value::ExpandSz(text) => message!(GivenText { of_type, text: shorten(text) }),
+        Value::Dword(number) => message!(GivenNumber { of_type, number }),
+        Value::Qword(number) => message!(GivenNumber { of_type, number }),
+        Value::MultiSz(list) => message!(GivenStrings { of_type, strings: list.len() }),
+        Value::Binary(data) => message!(GivenBytes { of_type, bytes: data.len() }),
     }
 }
 
@@ -249,7 +249,7 @@ impl fmt::Display for Range {
             Range::Listed(values) => (None, values),
         };
         let span = span.map(|(low, high)| format!("{} to {}", row::number(low), row::number(high)));
-        let values = values.iter().map(|(value, meaning)| format!("{} ({meaning})", row::number(*value)));
+        let values = values.iter().map(|(value, label)| format!("{} ({label})", row::number(*value)));
         let parts: Vec<String> = span.into_iter().chain(values).collect();
         match parts.split_last() {
             Some((last, [])) => f.write_str(last),

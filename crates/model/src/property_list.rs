@@ -90,7 +90,7 @@ impl PropertyValue {
     }
 
     /// The value that these bytes are in the format of this number (CLUSPROP_FORMAT).
-    pub fn of_data(format: u16, data: &[u8]) -> Result<PropertyValue, Unreadable> {
+    pub fn from_data(format: u16, data: &[u8]) -> Result<PropertyValue, ListError> {
         Reader { data, at: 0 }.value(format, data)
     }
 
@@ -198,23 +198,23 @@ pub fn decode_property_list(data: &[u8]) -> Result<Vec<ListedProperty>, Refusal>
 
 /// Why bytes are no property list.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Flaw {
+pub enum ListErrorKind {
     /// It goes on behind the last byte.
-    CutShort,
+    Truncated,
     /// A property begins with something else than its name.
-    NoName,
+    MissingName,
     Other,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Unreadable {
-    pub flaw: Flaw,
+pub struct ListError {
+    pub kind: ListErrorKind,
     at: usize,
     why: &'static str,
 }
 
-impl From<Unreadable> for Refusal {
-    fn from(Unreadable { at, why, .. }: Unreadable) -> Refusal {
+impl From<ListError> for Refusal {
+    fn from(ListError { at, why, .. }: ListError) -> Refusal {
         let message = format!("The property list cannot be read at byte {at}: {why}");
         Refusal::new(Win32Code::ERROR_INVALID_DATA, message)
     }
@@ -242,9 +242,9 @@ impl RawValue<'_> {
         (self.syntax >> 16 == u32::from(LIST_VALUE)).then_some(self.syntax as u16)
     }
 
-    pub fn read(&self) -> Result<PropertyValue, Unreadable> {
+    pub fn read(&self) -> Result<PropertyValue, ListError> {
         let reader = Reader { data: self.data, at: self.at };
-        let format = self.format().ok_or_else(|| reader.refuse(UNKNOWN_SYNTAX))?;
+        let format = self.format().ok_or_else(|| reader.error(UNKNOWN_SYNTAX))?;
         reader.value(format, self.data)
     }
 }
@@ -252,14 +252,14 @@ impl RawValue<'_> {
 /// The properties of a list, one after the other. Ends at the first that cannot be read.
 pub struct RawProperties<'a> {
     reader: Reader<'a>,
-    left: u32,
+    remaining: u32,
 }
 
 impl<'a> RawProperties<'a> {
-    pub fn new(data: &'a [u8]) -> Result<RawProperties<'a>, Unreadable> {
+    pub fn new(data: &'a [u8]) -> Result<RawProperties<'a>, ListError> {
         let mut reader = Reader { data, at: 0 };
-        let left = reader.dword()?;
-        Ok(RawProperties { reader, left })
+        let remaining = reader.dword()?;
+        Ok(RawProperties { reader, remaining })
     }
 
     /// How many bytes have been read.
@@ -269,20 +269,20 @@ impl<'a> RawProperties<'a> {
 }
 
 impl<'a> Iterator for RawProperties<'a> {
-    type Item = Result<RawProperty<'a>, Unreadable>;
+    type Item = Result<RawProperty<'a>, ListError>;
 
-    fn next(&mut self) -> Option<Result<RawProperty<'a>, Unreadable>> {
-        self.left = self.left.checked_sub(1)?;
+    fn next(&mut self) -> Option<Result<RawProperty<'a>, ListError>> {
+        self.remaining = self.remaining.checked_sub(1)?;
         let property = self.reader.property();
         if property.is_err() {
-            self.left = 0;
+            self.remaining = 0;
         }
         Some(property)
     }
 }
 
 /// The values at the start of these bytes, up to an end mark, and how many bytes they take with it.
-pub fn raw_values(data: &[u8]) -> Result<(Vec<RawValue<'_>>, usize), Unreadable> {
+pub fn raw_values(data: &[u8]) -> Result<(Vec<RawValue<'_>>, usize), ListError> {
     let mut reader = Reader { data, at: 0 };
     let values = reader.values()?;
     Ok((values, reader.at))
@@ -296,56 +296,56 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    fn dword(&mut self) -> Result<u32, Unreadable> {
+    fn dword(&mut self) -> Result<u32, ListError> {
         let bytes = self.take(4)?;
         Ok(u32::from_le_bytes(bytes.try_into().expect("four bytes were taken")))
     }
 
     /// Length, data and padding, after the syntax.
-    fn element(&mut self) -> Result<&'a [u8], Unreadable> {
+    fn element(&mut self) -> Result<&'a [u8], ListError> {
         let length = self.dword()? as usize;
         let data = self.take(length)?;
         self.take(length.next_multiple_of(4) - length)?;
         Ok(data)
     }
 
-    fn take(&mut self, length: usize) -> Result<&'a [u8], Unreadable> {
+    fn take(&mut self, length: usize) -> Result<&'a [u8], ListError> {
         let rest = &self.data[self.at..];
-        let cut = Unreadable { flaw: Flaw::CutShort, at: self.at, why: "it is cut short" };
-        let taken = rest.get(..length).ok_or(cut)?;
+        let truncated = ListError { kind: ListErrorKind::Truncated, at: self.at, why: "it is cut short" };
+        let taken = rest.get(..length).ok_or(truncated)?;
         self.at += length;
         Ok(taken)
     }
 
-    fn property(&mut self) -> Result<RawProperty<'a>, Unreadable> {
+    fn property(&mut self) -> Result<RawProperty<'a>, ListError> {
         if self.dword()? != NAME {
-            return Err(Unreadable { flaw: Flaw::NoName, ..self.refuse("a property's name was expected") });
+            return Err(ListError { kind: ListErrorKind::MissingName, ..self.error("a property's name was expected") });
         }
         let name = self.element()?;
         let name = self.text(name)?;
         let values = self.values()?;
         if values.is_empty() {
-            return Err(self.refuse("a property has no value"));
+            return Err(self.error("a property has no value"));
         }
         Ok(RawProperty { name, values })
     }
 
-    fn values(&mut self) -> Result<Vec<RawValue<'a>>, Unreadable> {
+    fn values(&mut self) -> Result<Vec<RawValue<'a>>, ListError> {
         let mut values = Vec::new();
         loop {
             let at = self.at;
             match self.dword()? {
                 END_MARK => return Ok(values),
-                NAME => return Err(self.refuse("a property does not end")),
+                NAME => return Err(self.error("a property does not end")),
                 syntax => values.push(RawValue { syntax, data: self.element()?, at }),
             }
         }
     }
 
-    fn value(&self, format: u16, data: &[u8]) -> Result<PropertyValue, Unreadable> {
-        let number = |length: usize| -> Result<u64, Unreadable> {
+    fn value(&self, format: u16, data: &[u8]) -> Result<PropertyValue, ListError> {
+        let number = |length: usize| -> Result<u64, ListError> {
             if data.len() != length {
-                return Err(self.refuse("a number has a wrong length"));
+                return Err(self.error("a number has a wrong length"));
             }
             let mut bytes = [0; 8];
             bytes[..length].copy_from_slice(data);
@@ -365,43 +365,43 @@ impl<'a> Reader<'a> {
             0xA => PropertyValue::Large(number(8)?.cast_signed()),
             0xB => PropertyValue::Word(number(2)? as u16),
             0xC => PropertyValue::FileTime(number(8)?),
-            _ => return Err(self.refuse(UNKNOWN_SYNTAX)),
+            _ => return Err(self.error(UNKNOWN_SYNTAX)),
         })
     }
 
     /// A text with one NUL, at its end.
-    fn text(&self, data: &[u8]) -> Result<String, Unreadable> {
+    fn text(&self, data: &[u8]) -> Result<String, ListError> {
         let text = self.utf16(data)?;
         match text.find('\0') {
             Some(nul) if nul + 1 == text.len() => Ok(text[..nul].to_owned()),
-            _ => Err(self.refuse("a text does not end with its NUL")),
+            _ => Err(self.error("a text does not end with its NUL")),
         }
     }
 
     /// Texts that are not empty, each with its NUL, then one NUL; an empty list may have one NUL or two.
-    fn texts(&self, data: &[u8]) -> Result<Vec<String>, Unreadable> {
+    fn texts(&self, data: &[u8]) -> Result<Vec<String>, ListError> {
         let text = self.utf16(data)?;
         if text == "\0" || text == "\0\0" {
             return Ok(Vec::new());
         }
         let Some(texts) = text.strip_suffix("\0\0") else {
-            return Err(self.refuse("a list of texts does not end with its NULs"));
+            return Err(self.error("a list of texts does not end with its NULs"));
         };
         if texts.split('\0').any(str::is_empty) {
-            return Err(self.refuse("a list of texts contains an empty one"));
+            return Err(self.error("a list of texts contains an empty one"));
         }
         Ok(texts.split('\0').map(str::to_owned).collect())
     }
 
-    fn utf16(&self, data: &[u8]) -> Result<String, Unreadable> {
+    fn utf16(&self, data: &[u8]) -> Result<String, ListError> {
         let (pairs, []) = data.as_chunks::<2>() else {
-            return Err(self.refuse("a text has an odd number of bytes"));
+            return Err(self.error("a text has an odd number of bytes"));
         };
         let units = pairs.iter().map(|pair| u16::from_le_bytes(*pair));
-        char::decode_utf16(units).collect::<Result<String, _>>().map_err(|_| self.refuse("a text is not UTF-16"))
+        char::decode_utf16(units).collect::<Result<String, _>>().map_err(|_| self.error("a text is not UTF-16"))
     }
 
-    fn refuse(&self, why: &'static str) -> Unreadable {
-        Unreadable { flaw: Flaw::Other, at: self.at, why }
+    fn error(&self, why: &'static str) -> ListError {
+        ListError { kind: ListErrorKind::Other, at: self.at, why }
     }
 }

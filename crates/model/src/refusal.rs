@@ -28,7 +28,7 @@ impl Refusal {
     /// A refusal of one step of several, counted from 0, that were to be done together.
     #[must_use]
     pub fn of_step(mut self, step: usize) -> Refusal {
-        self.message = format!("{STEP}{}{STEP_END}{}", step + 1, self.message);
+        self.message = format!("{STEP_PREFIX}{}{STEP_SUFFIX}{}", step + 1, self.message);
         self
     }
 
@@ -36,7 +36,7 @@ impl Refusal {
     #[must_use]
     pub fn without_step(mut self) -> Refusal {
         if self.step().is_some()
-            && let Some((_, message)) = self.message.split_once(STEP_END)
+            && let Some((_, message)) = self.message.split_once(STEP_SUFFIX)
         {
             self.message = message.to_owned();
         }
@@ -45,19 +45,19 @@ impl Refusal {
 
     /// The step that was refused, counted from 0; `None` when it was not one step.
     pub fn step(&self) -> Option<usize> {
-        let (number, _) = self.message.strip_prefix(STEP)?.split_once(STEP_END)?;
+        let (number, _) = self.message.strip_prefix(STEP_PREFIX)?.split_once(STEP_SUFFIX)?;
         number.parse::<usize>().ok()?.checked_sub(1)
     }
 }
 
 /// What the message of a refused step begins with; people count from 1.
-const STEP: &str = "Command ";
-const STEP_END: &str = " of the batch: ";
+const STEP_PREFIX: &str = "Command ";
+const STEP_SUFFIX: &str = " of the batch: ";
 
 /// A text as one word of a command that is shown to be typed into a shell.
 pub fn shell_word(text: &str) -> String {
-    let plain = |c: char| c.is_alphanumeric() || "-_./:@%+,=".contains(c);
-    if !text.is_empty() && text.chars().all(plain) {
+    let is_safe = |c: char| c.is_alphanumeric() || "-_./:@%+,=".contains(c);
+    if !text.is_empty() && text.chars().all(is_safe) {
         return text.to_owned();
     }
     format!("'{}'", text.replace('\'', "'\\''"))
@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refused_step_is_found_again() {
+    fn step_prefix_round_trips() {
         let refusal = Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, "it is wrong").of_step(2);
         assert_eq!((refusal.message.as_str(), refusal.step()), ("Command 3 of the batch: it is wrong", Some(2)));
         assert_eq!(refusal.without_step().message, "it is wrong");
@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn a_shell_reads_a_word_as_the_text() {
+    fn shell_word_quotes_special_characters() {
         for (text, word) in [
             ("Web", "Web"),
             ("Größe-2", "Größe-2"),

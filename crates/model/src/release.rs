@@ -17,12 +17,12 @@ pub struct Released {
 }
 
 /// After the end of the lease: the host gets so long before the guard kills what it runs.
-pub const HOST_PATIENCE_MS: u64 = 10;
+pub const HOST_GRACE_MS: u64 = 10;
 /// After the end of the lease: the host gets so long to have let go before it is killed itself.
-pub const HOST_LIFE_MS: u64 = 35;
+pub const HOST_KILL_DELAY_MS: u64 = 35;
 /// How often the last word is said, and for how long at most.
-pub const REPEAT_PERIOD_MS: u64 = 50;
-pub const REPEAT_TIME_MS: u64 = 10_000;
+pub const RELEASE_RESEND_INTERVAL_MS: u64 = 50;
+pub const RELEASE_RESEND_TIMEOUT_MS: u64 = 10_000;
 
 /// Why a resource host let everything go and ended its incarnation (leases 8).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -43,13 +43,13 @@ pub const TERMINATE_TIMEOUT_MS: u32 = 10_000;
 
 /// How long `terminate` may take when a node lets go of a resource that started something elsewhere.
 pub fn terminate_limit_ms(terminate_timeout: Option<&Value>, deadlock_timeout_ms: u32) -> u32 {
-    let set = match terminate_timeout {
+    let configured = match terminate_timeout {
         Some(Value::Dword(ms)) => Some(*ms),
         // The property is in no table, so it is stored as it was typed.
         Some(Value::Sz(ms)) => ms.trim().parse().ok(),
         _ => None,
     };
-    set.unwrap_or_else(|| TERMINATE_TIMEOUT_MS.min(deadlock_timeout_ms))
+    configured.unwrap_or_else(|| TERMINATE_TIMEOUT_MS.min(deadlock_timeout_ms))
 }
 
 #[cfg(test)]
@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn terminate_has_ten_seconds_unless_something_else_is_set() {
+    fn terminate_timeout_defaults_to_ten_seconds() {
         assert_eq!(terminate_limit_ms(None, 300_000), 10_000);
         assert_eq!(terminate_limit_ms(None, 4_000), 4_000);
         assert_eq!(terminate_limit_ms(Some(&Value::Dword(0)), 300_000), 0);

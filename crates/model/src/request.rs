@@ -4,10 +4,10 @@ use crate::id::RequestId;
 use std::fmt;
 
 /// Characters of a reason that are kept; WSFC publishes no length.
-pub const REASON_CHARACTERS: usize = 512;
+pub const REASON_CHARS_MAX: usize = 512;
 
 /// The reason for a change, in the requester's own words, for the record of events. Never empty, on one line, and at most
-/// [`REASON_CHARACTERS`] long.
+/// [`REASON_CHARS_MAX`] long.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Reason(String);
 
@@ -15,8 +15,8 @@ impl Reason {
     /// Empty or blank is no reason. What is longer is cut, and what is no text on a line becomes a space: a reason never makes a
     /// request fail.
     pub fn new(text: &str) -> Option<Reason> {
-        let on_a_line = |c: char| if c.is_control() { ' ' } else { c };
-        let text: String = text.trim().chars().map(on_a_line).take(REASON_CHARACTERS).collect();
+        let sanitize = |c: char| if c.is_control() { ' ' } else { c };
+        let text: String = text.trim().chars().map(sanitize).take(REASON_CHARS_MAX).collect();
         let text = text.trim();
         (!text.is_empty()).then(|| Reason(text.to_owned()))
     }
@@ -58,7 +58,7 @@ impl Requester {
 pub struct Request {
     pub id: RequestId,
     /// How long ago it was first asked for; 0 for the first time.
-    pub asked_ms_ago: u64,
+    pub age_ms: u64,
     pub reason: Option<Reason>,
     pub requester: Option<Requester>,
 }
@@ -66,7 +66,7 @@ pub struct Request {
 impl From<RequestId> for Request {
     /// Without a reason and a requester.
     fn from(id: RequestId) -> Request {
-        Request { id, asked_ms_ago: 0, reason: None, requester: None }
+        Request { id, age_ms: 0, reason: None, requester: None }
     }
 }
 
@@ -75,19 +75,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_reason_is_one_short_line() {
+    fn reason_is_one_short_line() {
         let read = |text: &str| Reason::new(text).map(|reason| reason.to_string());
         assert_eq!(read(" kernel\nupdate "), Some("kernel update".into()));
         for none in ["", " ", "\n\t"] {
             assert_eq!(read(none), None);
         }
-        let long = "ü".repeat(REASON_CHARACTERS + 1);
-        assert_eq!(read(&long).map(|text| text.chars().count()), Some(REASON_CHARACTERS));
+        let long = "ü".repeat(REASON_CHARS_MAX + 1);
+        assert_eq!(read(&long).map(|text| text.chars().count()), Some(REASON_CHARS_MAX));
     }
 
     #[test]
-    fn what_was_read_is_read_again_as_it_is() {
-        for text in ["kernel update".to_owned(), format!("{}{}x", "a".repeat(REASON_CHARACTERS - 2), "  ")] {
+    fn reason_sanitizing_is_idempotent() {
+        for text in ["kernel update".to_owned(), format!("{}{}x", "a".repeat(REASON_CHARS_MAX - 2), "  ")] {
             let once = Reason::new(&text).expect("a reason");
             assert_eq!(Reason::new(once.as_str()), Some(once));
         }

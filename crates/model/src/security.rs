@@ -23,12 +23,12 @@ pub mod part {
 const HEADER: usize = 20;
 const REVISION: u8 = 1;
 /// A SID has at most so many sub-authorities.
-const SUB_AUTHORITIES: usize = sid::BELOW_MAX;
+const SUB_AUTHORITIES_MAX: usize = sid::SUB_AUTHORITIES_MAX;
 const SID_HEADER: usize = 8;
 const ACL_HEADER: usize = 8;
 const ACE_HEADER: usize = 4;
 /// Longest descriptor: two SIDs and two lists, whose length is a number of 16 bits.
-pub const DESCRIPTOR_BYTES: usize = HEADER + 2 * (SID_HEADER + 4 * SUB_AUTHORITIES) + 2 * 0x1_0000;
+pub const DESCRIPTOR_BYTES_MAX: usize = HEADER + 2 * (SID_HEADER + 4 * SUB_AUTHORITIES_MAX) + 2 * 0x1_0000;
 
 /// Bits of the control word that tell how the parts are to be understood.
 mod control {
@@ -36,10 +36,10 @@ mod control {
     pub const SACL_PRESENT: u16 = 0x10;
     pub const SELF_RELATIVE: u16 = 0x8000;
     /// Those that belong to one part: defaulted, present, inherited, protected.
-    pub const OF_OWNER: u16 = 0x1;
-    pub const OF_GROUP: u16 = 0x2;
-    pub const OF_DACL: u16 = 0x4 | 0x8 | 0x100 | 0x400 | 0x1000;
-    pub const OF_SACL: u16 = 0x10 | 0x20 | 0x200 | 0x800 | 0x2000;
+    pub const OWNER_BITS: u16 = 0x1;
+    pub const GROUP_BITS: u16 = 0x2;
+    pub const DACL_BITS: u16 = 0x4 | 0x8 | 0x100 | 0x400 | 0x1000;
+    pub const SACL_BITS: u16 = 0x10 | 0x20 | 0x200 | 0x800 | 0x2000;
 }
 
 /// A descriptor that was found to be sound.
@@ -57,16 +57,16 @@ impl Descriptor {
     ///
     /// Refuses ERROR_INVALID_PARAMETER for what is none.
     pub fn parse(bytes: &[u8]) -> Result<Descriptor, Refusal> {
-        if bytes.len() > DESCRIPTOR_BYTES {
-            return Err(unsound(format!("it has more than {DESCRIPTOR_BYTES} bytes")));
+        if bytes.len() > DESCRIPTOR_BYTES_MAX {
+            return Err(invalid(format!("it has more than {DESCRIPTOR_BYTES_MAX} bytes")));
         }
-        let header = bytes.get(..HEADER).ok_or_else(|| unsound(format!("it has less than {HEADER} bytes")))?;
+        let header = bytes.get(..HEADER).ok_or_else(|| invalid(format!("it has less than {HEADER} bytes")))?;
         if header[0] != REVISION {
-            return Err(unsound(format!("its revision is {}, not {REVISION}", header[0])));
+            return Err(invalid(format!("its revision is {}, not {REVISION}", header[0])));
         }
         let control = u16::from_le_bytes([header[2], header[3]]);
         if control & control::SELF_RELATIVE == 0 {
-            return Err(unsound("it is not in the self-relative form".into()));
+            return Err(invalid("it is not in the self-relative form".into()));
         }
         let part = |at: usize, what: &str, length: fn(&[u8]) -> Option<usize>| {
             let offset = offset(header, at);
@@ -75,7 +75,7 @@ impl Descriptor {
             let found = rest.and_then(|rest| rest.get(..length(rest)?));
             found
                 .map(|part| Some(Bytes::copy_from_slice(part)))
-                .ok_or_else(|| unsound(format!("its {what} is unsound")))
+                .ok_or_else(|| invalid(format!("its {what} is unsound")))
         };
         let (owner, group) = (part(4, "owner", sid_length)?, part(8, "group", sid_length)?);
         let sacl = if control & control::SACL_PRESENT == 0 { None } else { part(12, "SACL", acl_length)? };
@@ -86,7 +86,7 @@ impl Descriptor {
     /// The self-relative form of these parts alone.
     pub fn select(&self, parts: u32) -> Descriptor {
         let mut selected = Descriptor { control: control::SELF_RELATIVE, ..Descriptor::default() };
-        selected.take(self, parts);
+        selected.copy_parts(self, parts);
         selected
     }
 
@@ -95,29 +95,29 @@ impl Descriptor {
     /// Refuses ERROR_INVALID_PARAMETER for a part that is not one, and an owner or a group that the other does not have.
     pub fn merge(&self, other: &Descriptor, parts: u32) -> Result<Descriptor, Refusal> {
         if parts == 0 || parts & !part::ALL != 0 {
-            return Err(unsound(format!("{parts:#x} does not name its parts")));
+            return Err(invalid(format!("{parts:#x} does not name its parts")));
         }
         if parts & part::OWNER != 0 && other.owner.is_none() || parts & part::GROUP != 0 && other.group.is_none() {
-            return Err(unsound("it has no owner or no group, which was to be set".into()));
+            return Err(invalid("it has no owner or no group, which was to be set".into()));
         }
         let mut merged = self.clone();
-        merged.take(other, parts);
+        merged.copy_parts(other, parts);
         Ok(merged)
     }
 
-    fn take(&mut self, from: &Descriptor, parts: u32) {
+    fn copy_parts(&mut self, from: &Descriptor, parts: u32) {
         let mut mask = 0;
         if parts & part::OWNER != 0 {
-            (self.owner, mask) = (from.owner.clone(), mask | control::OF_OWNER);
+            (self.owner, mask) = (from.owner.clone(), mask | control::OWNER_BITS);
         }
         if parts & part::GROUP != 0 {
-            (self.group, mask) = (from.group.clone(), mask | control::OF_GROUP);
+            (self.group, mask) = (from.group.clone(), mask | control::GROUP_BITS);
         }
         if parts & part::DACL != 0 {
-            (self.dacl, mask) = (from.dacl.clone(), mask | control::OF_DACL);
+            (self.dacl, mask) = (from.dacl.clone(), mask | control::DACL_BITS);
         }
         if parts & part::SACL != 0 {
-            (self.sacl, mask) = (from.sacl.clone(), mask | control::OF_SACL);
+            (self.sacl, mask) = (from.sacl.clone(), mask | control::SACL_BITS);
         }
         self.control = self.control & !mask | from.control & mask;
     }
@@ -187,7 +187,7 @@ fn offset(header: &[u8], at: usize) -> usize {
 fn sid_length(bytes: &[u8]) -> Option<usize> {
     let (revision, count) = (*bytes.first()?, usize::from(*bytes.get(1)?));
     let length = SID_HEADER + 4 * count;
-    (revision == 1 && count <= SUB_AUTHORITIES && bytes.len() >= length).then_some(length)
+    (revision == 1 && count <= SUB_AUTHORITIES_MAX && bytes.len() >= length).then_some(length)
 }
 
 /// Of the list at the beginning, all of whose entries are sound.
@@ -212,7 +212,7 @@ fn acl_length(bytes: &[u8]) -> Option<usize> {
     Some(length)
 }
 
-fn unsound(why: String) -> Refusal {
+fn invalid(why: String) -> Refusal {
     Refusal::new(
         Win32Code::ERROR_INVALID_PARAMETER,
         format!("This is not a security descriptor that can be kept: {why}"),
@@ -224,7 +224,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_default_is_sound_and_survives_its_bytes() {
+    fn default_descriptor_round_trips() {
         let default = default_descriptor();
         assert_eq!(Descriptor::parse(&default.encode()), Ok(default.clone()));
         assert_eq!(default.encode().len(), 20 + 16 + 12 + 8 + 24 + 20);
@@ -248,13 +248,13 @@ mod tests {
     }
 
     #[test]
-    fn what_is_unsound_is_refused_wherever_it_is_cut_or_changed() {
-        let sound = default_descriptor().encode();
-        for length in 0..sound.len() {
-            assert!(Descriptor::parse(&sound[..length]).is_err(), "{length}");
+    fn truncated_or_corrupt_descriptor_is_refused() {
+        let valid = default_descriptor().encode();
+        for length in 0..valid.len() {
+            assert!(Descriptor::parse(&valid[..length]).is_err(), "{length}");
         }
         let with = |at: usize, byte: u8| {
-            let mut bytes = sound.to_vec();
+            let mut bytes = valid.to_vec();
             bytes[at] = byte;
             Descriptor::parse(&bytes)
         };
@@ -264,6 +264,6 @@ mod tests {
         {
             assert!(with(at, byte).is_err(), "{byte} at {at}");
         }
-        assert!(Descriptor::parse(&vec![1; DESCRIPTOR_BYTES + 1]).is_err());
+        assert!(Descriptor::parse(&vec![1; DESCRIPTOR_BYTES_MAX + 1]).is_err());
     }
 }

@@ -112,11 +112,11 @@ impl ResourceState {
     }
 
     /// It has failed, or is to run and does not.
-    pub fn is_unwell(self, is_wanted: bool) -> bool {
+    pub fn is_unwell(self, is_desired: bool) -> bool {
         match self {
             ResourceState::Online => false,
             ResourceState::Failed => true,
-            _ => is_wanted,
+            _ => is_desired,
         }
     }
 }

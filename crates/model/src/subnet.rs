@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn a_subnet_holds_what_shares_its_prefix() {
+    fn subnet_contains_addresses_with_its_prefix() {
         check("10.77.0.1/24", "10.77.0.200", true);
         check("10.77.0.1/24", "10.77.1.200", false);
         check("10.77.0.1/32", "10.77.0.1", true);
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn a_subnet_has_a_first_address_and_a_mask() {
+    fn subnet_has_a_network_address_and_mask() {
         for (text, network, mask) in [
             ("10.77.3.9/24", "10.77.3.0/24", "255.255.255.0"),
             ("10.77.3.9/32", "10.77.3.9/32", "255.255.255.255"),
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_subnet_is_refused() {
+    fn invalid_subnets_are_rejected() {
         for text in ["", "10.0.0.0", "10.0.0.0/33", "fd00::/129", "x/24", "10.0.0.0/-1"] {
             assert_eq!(text.parse::<Subnet>(), Err(NotASubnet), "{text}");
         }

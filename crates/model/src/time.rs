@@ -97,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hours_are_those_of_the_zone() {
+    fn hours_follow_the_time_zone() {
         // 2026-01-01T00:00:00Z.
         let at = |minutes: u64, zone_offset_s: i32| LocalTime {
             wall: WallTime(1_767_225_600_000 + minutes * 60_000),

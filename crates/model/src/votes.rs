@@ -1,4 +1,4 @@
 //! How many nodes vote.
 
 /// More votes make nothing safer, and every write and every lease slower. The others follow, and one of them takes a lost vote.
-pub const VOTES_MOST: usize = 7;
+pub const VOTERS_MAX: usize = 7;

@@ -149,7 +149,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_record_of_a_batch_survives_the_wire() {
+    fn batch_records_round_trip() {
         let (name, value) = (|| "v".to_owned(), || Value::Dword(7));
         let records = vec![
             BatchRecord::CreateKey { path: "a\\b".into() },
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn every_answer_survives_the_wire() {
+    fn replies_round_trip() {
         let refusal = Refusal::new(Win32Code::ERROR_ACCESS_DENIED, "no").next("quorate node list");
         let answers = [Ok(Reply::Done), Ok(Reply::Pending), Ok(Reply::Stored), Err(refusal)];
         for answer in answers {
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_answer_is_an_error() {
+    fn unknown_reply_is_rejected() {
         use client::execute_reply::Reply as Wire;
         for reply in [None, Some(Wire::Accepted(0)), Some(Wire::Accepted(99))] {
             assert!(answer_from_wire(client::ExecuteReply { reply }).is_err());

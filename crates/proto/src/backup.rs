@@ -8,11 +8,11 @@ use model::{Guid, Hive, WallTime};
 use prost::Message;
 use ring::digest::{SHA256, digest};
 
-const MARK: &[u8; 8] = b"QRBACKUP";
+const MAGIC: &[u8; 8] = b"QRBACKUP";
 const VERSION: u32 = 1;
 /// Mark, version and length.
-const HEAD: usize = 8 + 4 + 8;
-const CHECKSUM: usize = 32;
+const HEADER_BYTES: usize = 8 + 4 + 8;
+const CHECKSUM_BYTES: usize = 32;
 
 /// The configuration of a cluster at one moment.
 #[derive(Clone, PartialEq, Debug)]
@@ -43,8 +43,8 @@ pub fn encode_backup(backup: &Backup) -> Vec<u8> {
 
 /// Content with its head and checksum.
 pub fn sealed(content: &[u8]) -> Vec<u8> {
-    let mut file = Vec::with_capacity(HEAD + content.len() + CHECKSUM);
-    file.extend_from_slice(MARK);
+    let mut file = Vec::with_capacity(HEADER_BYTES + content.len() + CHECKSUM_BYTES);
+    file.extend_from_slice(MAGIC);
     file.extend_from_slice(&VERSION.to_be_bytes());
     file.extend_from_slice(&(content.len() as u64).to_be_bytes());
     file.extend_from_slice(content);
@@ -59,16 +59,19 @@ fn named(name: &str, value: &model::Value) -> wire::NamedValue {
 
 /// Refuses what is no backup, of another version, cut off or changed.
 pub fn decode_backup(file: &[u8]) -> Result<Backup, DecodeError> {
-    let head = file.get(..HEAD).filter(|head| head.starts_with(MARK)).ok_or(DecodeError::Invalid("backup.mark"))?;
-    if head[8..12] != VERSION.to_be_bytes() {
+    let header = file
+        .get(..HEADER_BYTES)
+        .filter(|header| header.starts_with(MAGIC))
+        .ok_or(DecodeError::Invalid("backup.mark"))?;
+    if header[8..12] != VERSION.to_be_bytes() {
         return Err(DecodeError::Invalid("backup.version"));
     }
-    let (said, checksum) = file.split_at_checked(file.len().saturating_sub(CHECKSUM)).unwrap_or_default();
-    let content = said.get(HEAD..).ok_or(DecodeError::Invalid("backup.length"))?;
-    if head[12..] != (content.len() as u64).to_be_bytes() {
+    let (checked, checksum) = file.split_at_checked(file.len().saturating_sub(CHECKSUM_BYTES)).unwrap_or_default();
+    let content = checked.get(HEADER_BYTES..).ok_or(DecodeError::Invalid("backup.length"))?;
+    if header[12..] != (content.len() as u64).to_be_bytes() {
         return Err(DecodeError::Invalid("backup.length"));
     }
-    if digest(&SHA256, said).as_ref() != checksum {
+    if digest(&SHA256, checked).as_ref() != checksum {
         return Err(DecodeError::Invalid("backup.checksum"));
     }
     let content = wire::Backup::decode(content)?;
@@ -82,7 +85,7 @@ pub fn decode_backup(file: &[u8]) -> Result<Backup, DecodeError> {
 }
 
 fn read_hive(keys: Vec<wire::BackupKey>) -> Result<Hive, DecodeError> {
-    let unsound = |_| DecodeError::Invalid("backup.keys");
+    let invalid = |_| DecodeError::Invalid("backup.keys");
     let mut hive: Option<HiveBuilder> = None;
     for wire::BackupKey { key, values } in keys {
         let wire::Key { path, last_write_ms, security } = required(key, "backup.key")?;
@@ -91,13 +94,13 @@ fn read_hive(keys: Vec<wire::BackupKey>) -> Result<Hive, DecodeError> {
             None if path.is_empty() => hive.insert(HiveBuilder::new(last_write, security)),
             None => return Err(DecodeError::Invalid("backup.keys")),
             Some(builder) => {
-                builder.key(&path, last_write, security).map_err(unsound)?;
+                builder.key(&path, last_write, security).map_err(invalid)?;
                 builder
             }
         };
         for wire::NamedValue { name, value } in values {
             let value = value_from_wire(required(value, "backup.value")?)?;
-            builder.value(&name, value).map_err(unsound)?;
+            builder.value(&name, value).map_err(invalid)?;
         }
     }
     hive.map(HiveBuilder::finish).ok_or(DecodeError::Missing("backup.keys"))
@@ -118,12 +121,12 @@ mod tests {
     }
 
     #[test]
-    fn a_backup_survives_its_file() {
+    fn backup_round_trips() {
         assert_eq!(decode_backup(&encode_backup(&backup())), Ok(backup()));
     }
 
     #[test]
-    fn a_file_that_was_cut_or_changed_anywhere_is_refused() {
+    fn truncated_or_corrupt_backup_is_rejected() {
         let file = encode_backup(&backup());
         for at in 0..file.len() {
             assert!(decode_backup(&file[..at]).is_err(), "cut at {at}");

@@ -89,7 +89,7 @@ mod tests {
     use model::{RequestId, Value};
 
     #[test]
-    fn every_change_survives_the_wire() {
+    fn change_round_trips() {
         let value = |scope, before: Option<u32>| ChangedValue {
             scope,
             name: "Priority".into(),

@@ -35,41 +35,41 @@ impl JoinCode {
     }
 
     /// What makes a proof of the code for these nonces and this configuration.
-    pub fn prove(&self, said: &Said<'_>) -> Vec<u8> {
-        self.sign(CONFIGURE, said)
+    pub fn prove(&self, transcript: &Said<'_>) -> Vec<u8> {
+        self.sign(CONFIGURE, transcript)
     }
 
     /// Whether [`JoinCode::prove`] made `proof`; takes as long for a nearly right one as for any other.
-    pub fn check(&self, said: &Said<'_>, proof: &[u8]) -> bool {
-        self.verify(CONFIGURE, said, proof)
+    pub fn check(&self, transcript: &Said<'_>, proof: &[u8]) -> bool {
+        self.verify(CONFIGURE, transcript, proof)
     }
 
     /// What the machine answers when it has done so.
-    pub fn prove_answer(&self, said: &Said<'_>) -> Vec<u8> {
-        self.sign(CONFIGURED, said)
+    pub fn prove_answer(&self, transcript: &Said<'_>) -> Vec<u8> {
+        self.sign(CONFIGURED, transcript)
     }
 
     /// Whether [`JoinCode::prove_answer`] made `proof`.
-    pub fn check_answer(&self, said: &Said<'_>, proof: &[u8]) -> bool {
-        self.verify(CONFIGURED, said, proof)
+    pub fn check_answer(&self, transcript: &Said<'_>, proof: &[u8]) -> bool {
+        self.verify(CONFIGURED, transcript, proof)
     }
 
     /// What the machine says of its keys: `said` has them in place of the configuration.
-    pub fn prove_keys(&self, said: &Said<'_>) -> Vec<u8> {
-        self.sign(KEYS, said)
+    pub fn prove_keys(&self, transcript: &Said<'_>) -> Vec<u8> {
+        self.sign(KEYS, transcript)
     }
 
     /// Whether [`JoinCode::prove_keys`] made `proof`.
-    pub fn check_keys(&self, said: &Said<'_>, proof: &[u8]) -> bool {
-        self.verify(KEYS, said, proof)
+    pub fn check_keys(&self, transcript: &Said<'_>, proof: &[u8]) -> bool {
+        self.verify(KEYS, transcript, proof)
     }
 
-    fn sign(&self, purpose: &[u8], said: &Said<'_>) -> Vec<u8> {
-        hmac::sign(&self.key(), &said.to_bytes(purpose)).as_ref().to_vec()
+    fn sign(&self, context: &[u8], transcript: &Said<'_>) -> Vec<u8> {
+        hmac::sign(&self.key(), &transcript.to_bytes(context)).as_ref().to_vec()
     }
 
-    fn verify(&self, purpose: &[u8], said: &Said<'_>, proof: &[u8]) -> bool {
-        hmac::verify(&self.key(), &said.to_bytes(purpose), proof).is_ok()
+    fn verify(&self, context: &[u8], transcript: &Said<'_>, proof: &[u8]) -> bool {
+        hmac::verify(&self.key(), &transcript.to_bytes(context), proof).is_ok()
     }
 
     fn key(&self) -> hmac::Key {
@@ -89,9 +89,9 @@ pub struct Said<'a> {
 
 impl Said<'_> {
     /// Lengths stand before the parts, so that no two lists of parts read the same.
-    fn to_bytes(self, purpose: &[u8]) -> Vec<u8> {
+    fn to_bytes(self, context: &[u8]) -> Vec<u8> {
         let mut bytes = Vec::new();
-        for part in [purpose, self.nonce, self.client_nonce, self.configuration] {
+        for part in [context, self.nonce, self.client_nonce, self.configuration] {
             bytes.extend((part.len() as u64).to_be_bytes());
             bytes.extend(part);
         }
@@ -139,42 +139,42 @@ mod tests {
     }
 
     #[test]
-    fn a_code_is_read_as_people_type_it() {
+    fn code_parsing_ignores_case_and_separators() {
         let code = JoinCode::from_random(std::array::from_fn(|i| i as u8 * 17));
         let text = code.to_string();
         assert_eq!(text.len(), CHARACTERS + 3);
         for typed in [text.clone(), text.to_lowercase(), text.replace('-', ""), text.replace('-', " ")] {
             assert_eq!(typed.parse(), Ok(code.clone()), "{typed}");
         }
-        for wrong in ["", "AAAA", "AAAA-AAAA-AAAA-AAA1", "AAAA-AAAA-AAAA-AAAAA", "ÄAAA-AAAA-AAAA-AAA"] {
-            assert_eq!(wrong.parse::<JoinCode>(), Err(NotAJoinCode), "{wrong}");
+        for invalid in ["", "AAAA", "AAAA-AAAA-AAAA-AAA1", "AAAA-AAAA-AAAA-AAAAA", "ÄAAA-AAAA-AAAA-AAA"] {
+            assert_eq!(invalid.parse::<JoinCode>(), Err(NotAJoinCode), "{invalid}");
         }
         assert_eq!(format!("{code:?}"), "JoinCode(..)");
     }
 
     #[test]
-    fn a_proof_holds_for_one_code_and_for_what_it_was_made_of() {
-        let said = Said { nonce: b"nonce", client_nonce: b"client", configuration: b"configuration" };
-        let proof = code(1).prove(&said);
-        assert!(code(1).check(&said, &proof));
-        assert!(!code(2).check(&said, &proof));
-        let other = Said { nonce: b"other", ..said };
-        let shifted = Said { client_nonce: b"clientc", configuration: b"onfiguration", ..said };
-        let empty = Said { configuration: b"", ..said };
-        for wrong in [other, shifted, empty] {
-            assert!(!code(1).check(&wrong, &proof), "{wrong:?}");
+    fn proof_is_bound_to_code_transcript_and_context() {
+        let transcript = Said { nonce: b"nonce", client_nonce: b"client", configuration: b"configuration" };
+        let proof = code(1).prove(&transcript);
+        assert!(code(1).check(&transcript, &proof));
+        assert!(!code(2).check(&transcript, &proof));
+        let other = Said { nonce: b"other", ..transcript };
+        let shifted = Said { client_nonce: b"clientc", configuration: b"onfiguration", ..transcript };
+        let empty = Said { configuration: b"", ..transcript };
+        for invalid in [other, shifted, empty] {
+            assert!(!code(1).check(&invalid, &proof), "{invalid:?}");
         }
-        let answer = code(1).prove_answer(&said);
-        assert!(code(1).check_answer(&said, &answer));
-        assert!(!code(1).check_answer(&said, &proof) && !code(1).check(&said, &answer));
-        let keys = code(1).prove_keys(&said);
-        assert!(code(1).check_keys(&said, &keys) && !code(2).check_keys(&said, &keys));
-        assert!(!code(1).check_keys(&said, &answer) && !code(1).check_answer(&said, &keys));
-        assert!(!code(1).check(&said, &proof[..31]) && !code(1).check(&said, b""));
+        let answer = code(1).prove_answer(&transcript);
+        assert!(code(1).check_answer(&transcript, &answer));
+        assert!(!code(1).check_answer(&transcript, &proof) && !code(1).check(&transcript, &answer));
+        let keys = code(1).prove_keys(&transcript);
+        assert!(code(1).check_keys(&transcript, &keys) && !code(2).check_keys(&transcript, &keys));
+        assert!(!code(1).check_keys(&transcript, &answer) && !code(1).check_answer(&transcript, &keys));
+        assert!(!code(1).check(&transcript, &proof[..31]) && !code(1).check(&transcript, b""));
     }
 
     #[test]
-    fn random_bytes_give_every_character() {
+    fn random_bytes_cover_the_alphabet() {
         let seen: std::collections::BTreeSet<u8> =
             (0..=255u8).flat_map(|byte| JoinCode::from_random([byte; CHARACTERS]).0).collect();
         assert_eq!(seen.len(), ALPHABET.len());

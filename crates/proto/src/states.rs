@@ -13,36 +13,36 @@ pub const PREFACE: &[u8; 16] = b"quorate states 1";
 
 const LENGTH_BYTES: usize = 4;
 /// A name is much shorter.
-const QUESTION_BYTES_MAX: usize = 4 * 1024;
+const QUERY_BYTES_MAX: usize = 4 * 1024;
 /// A refusal of an unknown name proposes others.
-const ANSWER_BYTES_MAX: usize = 64 * 1024;
+const REPLY_BYTES_MAX: usize = 64 * 1024;
 
 /// Puts a question behind what is there.
-pub fn put_question(question: &client::StateQuery, bytes: &mut Vec<u8>) {
-    put(question, bytes);
+pub fn put_question(query: &client::StateQuery, bytes: &mut Vec<u8>) {
+    encode_frame(query, bytes);
 }
 
 /// Puts an answer behind what is there.
-pub fn put_answer(answer: &client::QueryReply, bytes: &mut Vec<u8>) {
-    put(answer, bytes);
+pub fn put_answer(reply: &client::QueryReply, bytes: &mut Vec<u8>) {
+    encode_frame(reply, bytes);
 }
 
 /// The question at the beginning, and how many bytes it takes; nothing when it is not complete.
 pub fn first_question(bytes: &[u8]) -> Result<Option<(client::StateQuery, usize)>, DecodeError> {
-    first(bytes, QUESTION_BYTES_MAX)
+    decode_frame(bytes, QUERY_BYTES_MAX)
 }
 
 /// The answer at the beginning, and how many bytes it takes; nothing when it is not complete.
 pub fn first_answer(bytes: &[u8]) -> Result<Option<(client::QueryReply, usize)>, DecodeError> {
-    first(bytes, ANSWER_BYTES_MAX)
+    decode_frame(bytes, REPLY_BYTES_MAX)
 }
 
-fn put(message: &impl Message, bytes: &mut Vec<u8>) {
+fn encode_frame(message: &impl Message, bytes: &mut Vec<u8>) {
     bytes.extend((message.encoded_len() as u32).to_le_bytes());
     message.encode_raw(bytes);
 }
 
-fn first<M: Message + Default>(bytes: &[u8], limit: usize) -> Result<Option<(M, usize)>, DecodeError> {
+fn decode_frame<M: Message + Default>(bytes: &[u8], limit: usize) -> Result<Option<(M, usize)>, DecodeError> {
     let Some((length, rest)) = bytes.split_first_chunk::<LENGTH_BYTES>() else { return Ok(None) };
     let length = u32::from_le_bytes(*length) as usize;
     if length > limit {
@@ -57,15 +57,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn frames_are_taken_one_after_the_other() {
-        let questions = ["n1", "", "a group of a longer name"]
+    fn frames_are_decoded_in_sequence() {
+        let queries = ["n1", "", "a group of a longer name"]
             .map(|name| client::StateQuery { kind: client::ObjectKind::Group as i32, name: name.into() });
         let mut bytes = Vec::new();
-        questions.iter().for_each(|question| put_question(question, &mut bytes));
+        queries.iter().for_each(|query| put_question(query, &mut bytes));
         let mut rest = &bytes[..];
-        for question in &questions {
+        for query in &queries {
             let (found, length) = first_question(rest).expect("a frame").expect("complete");
-            assert_eq!(&found, question);
+            assert_eq!(&found, query);
             for cut in 0..length {
                 assert_eq!(first_question(&rest[..cut]), Ok(None));
             }
@@ -75,8 +75,8 @@ mod tests {
     }
 
     #[test]
-    fn what_is_too_long_or_no_message_is_refused() {
-        let length = (QUESTION_BYTES_MAX as u32 + 1).to_le_bytes();
+    fn oversized_and_malformed_frames_are_rejected() {
+        let length = (QUERY_BYTES_MAX as u32 + 1).to_le_bytes();
         assert_eq!(first_question(&length), Err(DecodeError::Invalid("length of a frame")));
         assert!(first_answer(&length).expect("answers may be longer").is_none());
         assert!(matches!(first_answer(&[1, 0, 0, 0, 0xff]), Err(DecodeError::Malformed(_))));

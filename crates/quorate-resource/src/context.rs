@@ -80,8 +80,8 @@ impl Context {
     /// A private property, as text, as it was when the resource was opened. The items of a list stand on lines of their own, and bytes are
     /// hexadecimal. `None` when it is not set.
     pub fn property(&self, name: &str) -> Option<&str> {
-        let plain = |c: char| if c.is_ascii_alphanumeric() { c.to_ascii_uppercase() } else { '_' };
-        self.variable(&format!("QUORATE_PROPERTY_{}", name.chars().map(plain).collect::<String>()))
+        let normalize = |c: char| if c.is_ascii_alphanumeric() { c.to_ascii_uppercase() } else { '_' };
+        self.variable(&format!("QUORATE_PROPERTY_{}", name.chars().map(normalize).collect::<String>()))
     }
 
     /// What every process of a resource finds in its environment: `QUORATE_NODE`, `QUORATE_GROUP`, `QUORATE_GROUP_EPOCH`.
@@ -96,8 +96,8 @@ impl Context {
             Level::Warning => level::WARNING,
             Level::Error => level::ERROR,
         };
-        let units = |text: &str| text.encode_utf16().filter(|unit| *unit != 0).chain([0]).collect::<Vec<u16>>();
-        let (format, text) = (units("%1"), units(text));
+        let to_wide = |text: &str| text.encode_utf16().filter(|unit| *unit != 0).chain([0]).collect::<Vec<u16>>();
+        let (format, text) = (to_wide("%1"), to_wide(text));
         if let Some(callbacks) = CALLBACKS.get() {
             // SAFETY: the format asks for one text, and both live as long as the call.
             unsafe { (callbacks.log_event)(self.handle(), level, format.as_ptr(), text.as_ptr()) };

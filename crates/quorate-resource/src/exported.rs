@@ -1,7 +1,7 @@
 //! The functions that the host calls, for any [`Resource`].
 
 use crate::context::CALLBACKS;
-use crate::instance::{Change, Instance};
+use crate::instance::{Instance, Transition};
 use crate::{Context, Resource};
 use resource_abi::callbacks::Callbacks;
 use resource_abi::tables::{self, FunctionsV2, Head};
@@ -72,7 +72,7 @@ pub unsafe fn start_up(
 /// A list of texts that ends in null.
 pub unsafe fn set_environment(resource: Handle, variables: *const *const c_char) {
     // SAFETY: the caller's promise.
-    let texts = (0..).map(|place| unsafe { *variables.add(place) }).take_while(|text| !text.is_null());
+    let texts = (0..).map(|index| unsafe { *variables.add(index) }).take_while(|text| !text.is_null());
     // SAFETY: as above.
     let texts = texts.map(|text| unsafe { CStr::from_ptr(text) }.to_string_lossy().into_owned());
     let pair = |text: String| text.split_once('=').map(|(name, value)| (name.to_owned(), value.to_owned()));
@@ -81,7 +81,7 @@ pub unsafe fn set_environment(resource: Handle, variables: *const *const c_char)
 }
 
 /// What the host knows a resource by is an [`Arc`] that is kept from `open` to `close`.
-unsafe fn of<'a, T: Resource>(resource: Handle) -> &'a Arc<Instance<T>> {
+unsafe fn instance_of<'a, T: Resource>(resource: Handle) -> &'a Arc<Instance<T>> {
     // SAFETY: it is what `open` gave, and was not closed.
     unsafe { &*resource.cast::<Arc<Instance<T>>>() }
 }
@@ -89,7 +89,7 @@ unsafe fn of<'a, T: Resource>(resource: Handle) -> &'a Arc<Instance<T>> {
 unsafe extern "C" fn open<T: Resource>(name: Text, _key: Handle, handle: Handle, _flags: u32) -> Handle {
     // SAFETY: a text that ends in a zero.
     let name = unsafe {
-        let length = (0..).take_while(|place| *name.add(*place) != 0).count();
+        let length = (0..).take_while(|index| *name.add(*index) != 0).count();
         String::from_utf16_lossy(slice::from_raw_parts(name, length))
     };
     let variables = ENVIRONMENTS.lock().unwrap_or_else(PoisonError::into_inner).remove(&handle.addr());
@@ -103,8 +103,8 @@ unsafe extern "C" fn close<T: Resource>(resource: Handle) {
     instance.wait();
 }
 
-fn begin<T: Resource>(instance: &Arc<Instance<T>>, change: Change) -> u32 {
-    if instance.begin(change) { ERROR_IO_PENDING } else { ERROR_NOT_ENOUGH_MEMORY }
+fn start_transition<T: Resource>(instance: &Arc<Instance<T>>, transition: Transition) -> u32 {
+    if instance.start_worker(transition) { ERROR_IO_PENDING } else { ERROR_NOT_ENOUGH_MEMORY }
 }
 
 unsafe extern "C" fn online<T: Resource>(
@@ -116,7 +116,7 @@ unsafe extern "C" fn online<T: Resource>(
     _reserved: u32,
 ) -> u32 {
     // SAFETY: it is open.
-    begin(unsafe { of::<T>(resource) }, Change::Online)
+    start_transition(unsafe { instance_of::<T>(resource) }, Transition::Online)
 }
 
 unsafe extern "C" fn offline<T: Resource>(
@@ -128,22 +128,22 @@ unsafe extern "C" fn offline<T: Resource>(
     _reserved: u32,
 ) -> u32 {
     // SAFETY: it is open.
-    begin(unsafe { of::<T>(resource) }, Change::Offline)
+    start_transition(unsafe { instance_of::<T>(resource) }, Transition::Offline)
 }
 
 unsafe extern "C" fn terminate<T: Resource>(resource: Handle) {
     // SAFETY: it is open.
-    unsafe { of::<T>(resource) }.terminate();
+    unsafe { instance_of::<T>(resource) }.terminate();
 }
 
 unsafe extern "C" fn looks_alive<T: Resource>(resource: Handle) -> Truth {
     // SAFETY: it is open.
-    unsafe { of::<T>(resource) }.check(T::looks_alive).into()
+    unsafe { instance_of::<T>(resource) }.check(T::looks_alive).into()
 }
 
 unsafe extern "C" fn is_alive<T: Resource>(resource: Handle) -> Truth {
     // SAFETY: it is open.
-    unsafe { of::<T>(resource) }.check(T::is_alive).into()
+    unsafe { instance_of::<T>(resource) }.check(T::is_alive).into()
 }
 
 unsafe extern "C" fn resource_control<T: Resource>(
@@ -159,19 +159,19 @@ unsafe extern "C" fn resource_control<T: Resource>(
     let input =
         if input.is_null() { &[] } else { unsafe { slice::from_raw_parts(input.cast(), input_bytes as usize) } };
     // SAFETY: it is open.
-    let answer = match unsafe { of::<T>(resource) }.control(code, input) {
+    let response = match unsafe { instance_of::<T>(resource) }.control(code, input) {
         None => return ERROR_INVALID_FUNCTION,
         Some(Err(error)) => return error.code,
-        Some(Ok(answer)) => answer,
+        Some(Ok(response)) => response,
     };
     // SAFETY: the host wants the size, and has as much room as it says.
     unsafe {
-        size.write(u32::try_from(answer.len()).unwrap_or(u32::MAX));
-        if answer.len() > room as usize {
+        size.write(u32::try_from(response.len()).unwrap_or(u32::MAX));
+        if response.len() > room as usize {
             return ERROR_MORE_DATA;
         }
-        if !answer.is_empty() {
-            std::ptr::copy_nonoverlapping(answer.as_ptr(), output.cast(), answer.len());
+        if !response.is_empty() {
+            std::ptr::copy_nonoverlapping(response.as_ptr(), output.cast(), response.len());
         }
     }
     ERROR_SUCCESS

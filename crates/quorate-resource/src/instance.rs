@@ -16,7 +16,7 @@ pub(crate) struct Instance<T> {
 
 /// What a worker does.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Change {
+pub(crate) enum Transition {
     Online,
     Offline,
 }
@@ -24,36 +24,36 @@ pub(crate) enum Change {
 impl<T: Resource> Instance<T> {
     /// `None`: it cannot be opened, and the log says why.
     pub(crate) fn open(context: Context) -> Option<Instance<T>> {
-        let opened = guarded(|| T::open(&context));
+        let opened = catch_panic(|| T::open(&context));
         let resource = opened.inspect_err(|error| context.log(Level::Error, &error.message)).ok()?;
         Some(Instance { resource, context, cancelled: AtomicBool::new(false), worker: Mutex::new(None) })
     }
 
     /// Begins on a thread of its own, which reports how it ends.
-    pub(crate) fn begin(self: &Arc<Self>, change: Change) -> bool {
+    pub(crate) fn start_worker(self: &Arc<Self>, transition: Transition) -> bool {
         self.wait();
         self.cancelled.store(false, Ordering::SeqCst);
-        let own = Arc::clone(self);
-        let worker = Builder::new().name("resource".into()).spawn(move || own.work(change)).ok();
-        let has_begun = worker.is_some();
+        let this = Arc::clone(self);
+        let worker = Builder::new().name("resource".into()).spawn(move || this.run_transition(transition)).ok();
+        let is_started = worker.is_some();
         *self.worker.lock().unwrap_or_else(PoisonError::into_inner) = worker;
-        has_begun
+        is_started
     }
 
-    fn work(&self, change: Change) {
-        let (pending, wanted) = match change {
-            Change::Online => (state::ONLINE_PENDING, state::ONLINE),
-            Change::Offline => (state::OFFLINE_PENDING, state::OFFLINE),
+    fn run_transition(&self, transition: Transition) {
+        let (pending, desired) = match transition {
+            Transition::Online => (state::ONLINE_PENDING, state::ONLINE),
+            Transition::Offline => (state::OFFLINE_PENDING, state::OFFLINE),
         };
         let check_point = AtomicU32::new(0);
         let pending = Pending { context: &self.context, state: pending, check_point, cancelled: &self.cancelled };
-        let done = guarded(|| match change {
-            Change::Online => self.resource.online(&pending),
-            Change::Offline => self.resource.offline(&pending),
+        let result = catch_panic(|| match transition {
+            Transition::Online => self.resource.online(&pending),
+            Transition::Offline => self.resource.offline(&pending),
         });
         let check_point = pending.check_point.load(Ordering::SeqCst) + 1;
-        match done {
-            Ok(()) => self.context.report(wanted, check_point, 0),
+        match result {
+            Ok(()) => self.context.report(desired, check_point, 0),
             Err(error) => {
                 self.context.log(Level::Error, &error.message);
                 self.context.report(state::FAILED, check_point, error.code)
@@ -63,7 +63,7 @@ impl<T: Resource> Instance<T> {
 
     pub(crate) fn terminate(&self) {
         self.cancelled.store(true, Ordering::SeqCst);
-        self.tell(guarded(|| {
+        self.ok_or_log(catch_panic(|| {
             self.resource.terminate();
             Ok(())
         }));
@@ -79,20 +79,20 @@ impl<T: Resource> Instance<T> {
 
     /// A check that panics says no.
     pub(crate) fn check(&self, check: impl FnOnce(&T) -> bool) -> bool {
-        self.tell(guarded(|| Ok(check(&self.resource)))).unwrap_or(false)
+        self.ok_or_log(catch_panic(|| Ok(check(&self.resource)))).unwrap_or(false)
     }
 
     pub(crate) fn control(&self, code: u32, input: &[u8]) -> Option<Result<Vec<u8>, Error>> {
-        guarded(|| Ok(self.resource.control(code, input))).unwrap_or_else(|error| Some(Err(error)))
+        catch_panic(|| Ok(self.resource.control(code, input))).unwrap_or_else(|error| Some(Err(error)))
     }
 
-    fn tell<Done>(&self, done: Result<Done, Error>) -> Option<Done> {
-        done.inspect_err(|error| self.context.log(Level::Error, &error.message)).ok()
+    fn ok_or_log<Done>(&self, result: Result<Done, Error>) -> Option<Done> {
+        result.inspect_err(|error| self.context.log(Level::Error, &error.message)).ok()
     }
 }
 
 /// A panic must not cross into C.
-fn guarded<Done>(call: impl FnOnce() -> Result<Done, Error>) -> Result<Done, Error> {
+fn catch_panic<Done>(call: impl FnOnce() -> Result<Done, Error>) -> Result<Done, Error> {
     catch_unwind(AssertUnwindSafe(call)).unwrap_or_else(|panic| {
         let text = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());
         let text = text.or_else(|| panic.downcast_ref::<String>().cloned()).unwrap_or_default();

@@ -1,8 +1,8 @@
 //! Which cluster a command is about.
 
 use crate::args::Global;
-use crate::dev::folder::{self, DevCluster};
-use crate::failure::Failure;
+use crate::dev::directory::{self, DevCluster};
+use crate::exit_status::Failure;
 use crate::output::Output;
 use crate::shell;
 use client::{Client, Consistency, Endpoint};
@@ -15,23 +15,23 @@ use std::time::Duration;
 /// The service of this machine.
 pub(crate) const LOCAL_SOCKET: &str = "/run/quorate/quorate.sock";
 
-const START: &str = "systemctl start quorate";
+const START_COMMAND: &str = "systemctl start quorate";
 /// Of the node that this machine is.
-const SETTINGS: &str = "/etc/quorate/node.toml";
-const UNITS: [&str; 2] = ["/usr/lib/systemd/system/quorate.service", "/lib/systemd/system/quorate.service"];
+const SETTINGS_FILE: &str = "/etc/quorate/node.toml";
+const UNIT_FILES: [&str; 2] = ["/usr/lib/systemd/system/quorate.service", "/lib/systemd/system/quorate.service"];
 
 /// The longest that one request is tried.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Connects to the cluster that the command line or the environment names, or else to the one that is meant.
 pub(crate) async fn open(global: &Global, output: &Output) -> Result<Client, Failure> {
-    let Chosen { endpoint, next } = match (&global.endpoint, &global.cluster) {
-        (Some(endpoint), _) => Chosen { endpoint: endpoint.clone(), next: String::new() },
-        (None, Some(text)) => match named(text) {
-            Ok(chosen) => chosen,
+    let Target { endpoint, next } = match (&global.endpoint, &global.cluster) {
+        (Some(endpoint), _) => Target { endpoint: endpoint.clone(), next: String::new() },
+        (None, Some(text)) => match parse_target(text) {
+            Ok(target) => target,
             Err(unknown) => own_cluster(text).await.ok_or(unknown)?,
         },
-        (None, None) => meant(Some(output)),
+        (None, None) => default_target(Some(output)),
     };
     let client = Client::connect(&endpoint).await.map_err(|refusal| match refusal.code {
         Win32Code::RPC_S_SERVER_UNAVAILABLE => Failure::from(refusal).next(next),
@@ -45,56 +45,56 @@ pub(crate) async fn open(global: &Global, output: &Output) -> Result<Client, Fai
 /// The cluster that is meant, for a shell that completes a word: without a sound.
 pub(crate) async fn for_completion() -> Option<Client> {
     let endpoint = match std::env::var("QUORATE_CLUSTER") {
-        Ok(text) => named(&text).ok()?.endpoint,
-        Err(_) => meant(None).endpoint,
+        Ok(text) => parse_target(&text).ok()?.endpoint,
+        Err(_) => default_target(None).endpoint,
     };
     let client = Client::connect(&endpoint).await.ok()?;
     Some(client.with_consistency(Consistency::Local))
 }
 
-struct Chosen {
+struct Target {
     endpoint: Endpoint,
     /// What to try when it cannot be reached.
     next: String,
 }
 
-fn named(text: &str) -> Result<Chosen, Failure> {
+fn parse_target(text: &str) -> Result<Target, Failure> {
     let path = Path::new(text);
     if path.is_dir()
-        && let Some(cluster) = folder::load(path)?
+        && let Some(cluster) = directory::load(path)?
     {
-        return Ok(Chosen { endpoint: dev_endpoint(&cluster), next: shell::quorate(&["dev", "--dir", text]) });
+        return Ok(Target { endpoint: dev_endpoint(&cluster), next: shell::quorate(&["dev", "--dir", text]) });
     }
     // A socket in the current folder has no slash in its name.
     let is_socket = path.metadata().is_ok_and(|found| found.file_type().is_socket());
     let endpoint = if is_socket { Endpoint::unix(path) } else { Endpoint::parse(text)? };
-    Ok(Chosen { endpoint, next: START.to_owned() })
+    Ok(Target { endpoint, next: START_COMMAND.to_owned() })
 }
 
 /// On a node its own cluster needs no file with its name.
-async fn own_cluster(name: &str) -> Option<Chosen> {
-    let own = meant(None);
+async fn own_cluster(name: &str) -> Option<Target> {
+    let own = default_target(None);
     let client = Client::connect(&own.endpoint).await.ok()?.with_consistency(Consistency::Local);
     let cluster = client.cluster().await.ok()?;
     model::fold::equals(&cluster.name, name).then_some(own)
 }
 
 /// The service of this machine; without one, the `quorate dev` cluster of this user.
-fn meant(output: Option<&Output>) -> Chosen {
+fn default_target(output: Option<&Output>) -> Target {
     // Where the package is installed a service is meant, also while it is stopped.
-    let installed = [LOCAL_SOCKET, SETTINGS].into_iter().chain(UNITS).any(|path| Path::new(path).exists());
-    let next = if installed { START } else { "quorate dev" };
-    let local = Chosen { endpoint: Endpoint::unix(LOCAL_SOCKET), next: next.to_owned() };
+    let installed = [LOCAL_SOCKET, SETTINGS_FILE].into_iter().chain(UNIT_FILES).any(|path| Path::new(path).exists());
+    let next = if installed { START_COMMAND } else { "quorate dev" };
+    let local = Target { endpoint: Endpoint::unix(LOCAL_SOCKET), next: next.to_owned() };
     if Path::new(LOCAL_SOCKET).exists() {
         return local;
     }
-    let Some(dir) = folder::default_dir() else { return local };
-    match folder::load(&dir) {
+    let Some(dir) = directory::default_dir() else { return local };
+    match directory::load(&dir) {
         Ok(Some(cluster)) if cluster.nodes.iter().any(|node| is_listening(&node.socket)) => {
             if let Some(output) = output.filter(|output| output.error_terminal && !output.is_json()) {
                 output.note(&format!("(the cluster of quorate dev in {})", dir.display()));
             }
-            Chosen { endpoint: dev_endpoint(&cluster), ..local }
+            Target { endpoint: dev_endpoint(&cluster), ..local }
         }
         _ => local,
     }
@@ -103,8 +103,8 @@ fn meant(output: Option<&Output>) -> Chosen {
 /// All its nodes, those that listen first.
 pub(crate) fn dev_endpoint(cluster: &DevCluster) -> Endpoint {
     let sockets = cluster.nodes.iter().map(|node| &node.socket);
-    let (listening, silent): (Vec<_>, Vec<_>) = sockets.partition(|socket| is_listening(socket));
-    let endpoints = listening.into_iter().chain(silent).map(Endpoint::unix);
+    let (listening, not_listening): (Vec<_>, Vec<_>) = sockets.partition(|socket| is_listening(socket));
+    let endpoints = listening.into_iter().chain(not_listening).map(Endpoint::unix);
     endpoints.reduce(Endpoint::or).unwrap_or_default()
 }
 

@@ -3,7 +3,7 @@
 //! A program like any other that a Generic Application runs: all it knows of the cluster is its environment.
 
 use crate::args::dev::DemoWeb;
-use crate::failure::Failure;
+use crate::exit_status::Failure;
 use model::Win32Code;
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -12,27 +12,27 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, sleep, timeout};
 
 /// The owner before us may still be on its way out.
-const BIND_DEADLINE: Duration = Duration::from_secs(5);
+const BIND_TIMEOUT: Duration = Duration::from_secs(5);
 const BIND_INTERVAL: Duration = Duration::from_millis(10);
 
 /// A client that says nothing is not waited for.
-const REQUEST_DEADLINE: Duration = Duration::from_secs(10);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 const REQUEST_BYTES_MAX: usize = 16 * 1024;
 
 pub(crate) fn run(demo: &DemoWeb) -> Result<(), Failure> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|error| Failure::file("The program cannot be started", &error))?;
+        .map_err(|error| Failure::io("The program cannot be started", &error))?;
     runtime.block_on(serve(demo.listen))
 }
 
 async fn serve(address: SocketAddr) -> Result<(), Failure> {
     let listener = bind(address).await?;
-    let page = Page::of_this_process();
+    let page = DemoPage::from_environment();
     loop {
         match listener.accept().await {
-            Ok((stream, _)) => drop(tokio::spawn(answer(stream, page.text()))),
+            Ok((stream, _)) => drop(tokio::spawn(respond(stream, page.text()))),
             // Out of files: those that are open are closed soon.
             Err(_) => sleep(BIND_INTERVAL).await,
         }
@@ -40,7 +40,7 @@ async fn serve(address: SocketAddr) -> Result<(), Failure> {
 }
 
 async fn bind(address: SocketAddr) -> Result<TcpListener, Failure> {
-    let deadline = Instant::now() + BIND_DEADLINE;
+    let deadline = Instant::now() + BIND_TIMEOUT;
     loop {
         match TcpListener::bind(address).await {
             Ok(listener) => return Ok(listener),
@@ -54,8 +54,8 @@ async fn bind(address: SocketAddr) -> Result<TcpListener, Failure> {
 }
 
 /// Every request gets the page.
-async fn answer(mut stream: TcpStream, page: String) {
-    if timeout(REQUEST_DEADLINE, read_request(&mut stream)).await.is_err() {
+async fn respond(mut stream: TcpStream, page: String) {
+    if timeout(REQUEST_TIMEOUT, read_request(&mut stream)).await.is_err() {
         return;
     }
     let head = format!(
@@ -78,17 +78,17 @@ async fn read_request(stream: &mut TcpStream) {
     }
 }
 
-struct Page {
+struct DemoPage {
     node: String,
     epoch: String,
     pid: u32,
     started: String,
 }
 
-impl Page {
-    fn of_this_process() -> Page {
+impl DemoPage {
+    fn from_environment() -> DemoPage {
         let variable = |name: &str| std::env::var(name).unwrap_or_else(|_| "-".to_owned());
-        Page {
+        DemoPage {
             node: variable("QUORATE_NODE"),
             epoch: variable("QUORATE_GROUP_EPOCH"),
             pid: std::process::id(),
@@ -97,7 +97,7 @@ impl Page {
     }
 
     fn text(&self) -> String {
-        let Page { node, epoch, pid, started } = self;
+        let DemoPage { node, epoch, pid, started } = self;
         let node = escape(node);
         let epoch = escape(epoch);
         format!(
@@ -122,8 +122,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_page_names_its_node_and_nothing_in_a_name_becomes_markup() {
-        let page = Page { node: "n<1>".to_owned(), epoch: "7".to_owned(), pid: 42, started: "now".to_owned() }.text();
+    fn page_shows_the_escaped_node_name() {
+        let page =
+            DemoPage { node: "n<1>".to_owned(), epoch: "7".to_owned(), pid: 42, started: "now".to_owned() }.text();
         assert!(page.contains("This page comes from node n&lt;1&gt;"));
         assert!(page.contains("epoch 7, pid 42"));
     }

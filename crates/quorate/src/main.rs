@@ -8,33 +8,28 @@
 //! (the tables), [`web`] (the page) and [`dev`].
 
 mod args;
-mod cloud;
 mod commands;
-mod complete;
+mod completion;
 mod connection;
 mod demo_web;
 mod dev;
-mod dns_key;
-mod failure;
-mod generated;
+mod exit_status;
+mod input;
+mod man_pages;
 mod output;
-mod range_text;
 mod render;
 mod role;
 mod serve;
 mod shell;
 mod stop_signals;
-mod text_file;
-mod time_text;
 mod type_test;
 mod usage;
-mod value_text;
 mod view;
 mod wait;
 mod web;
 
 use crate::args::{Cli, Command};
-use crate::failure::{Exit, Failure};
+use crate::exit_status::{Exit, Failure};
 use crate::output::Output;
 use clap::Parser;
 use std::process::ExitCode;
@@ -48,31 +43,31 @@ fn main() -> ExitCode {
     if let Some(status) = resource_host::dispatch() {
         return status;
     }
-    complete::answer_shell();
+    completion::complete_if_requested();
     let mut cli = match Cli::try_parse() {
         Ok(cli) => cli,
-        Err(error) => return usage::answer(&error),
+        Err(error) => return usage::report(&error),
     };
     cli.global.typed = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
     let output = Output::from_environment(cli.global.format());
-    let done = match cli.command {
+    let result = match cli.command {
         // The service's answer is its log and its exit status.
         Command::Serve(serve) => return serve::run(&serve),
         Command::DemoWeb(demo) => demo_web::run(&demo),
         Command::Dev(dev) => dev::run(&dev, &output),
-        Command::Completions { shell } => generated::completions(shell),
-        Command::Man { dir } => generated::man_pages(&dir),
+        Command::Completions { shell } => man_pages::print_completions(shell),
+        Command::Man { dir } => man_pages::write_man_pages(&dir),
         command => commands::run(command, &cli.global, &output),
     };
-    match done {
-        Ok(()) => Exit::Done.code(),
+    match result {
+        Ok(()) => Exit::Success.code(),
         Err(failure) => report(&failure, &output),
     }
 }
 
 fn report(failure: &Failure, output: &Output) -> ExitCode {
-    if !matches!(failure.exit, Exit::NotAsWanted | Exit::Found(_)) {
-        output.failure(failure);
+    if !matches!(failure.exit, Exit::CheckFailed | Exit::Custom(_)) {
+        output.print_failure(failure);
     }
     failure.exit.code()
 }

@@ -1,7 +1,7 @@
 //! Where words go: answers to stdout, notes and errors to stderr, in the form that was asked for.
 
 use crate::args::Format;
-use crate::failure::Failure;
+use crate::exit_status::Failure;
 use crate::render::Page;
 use serde::Serialize;
 use std::cell::RefCell;
@@ -20,18 +20,18 @@ pub(crate) struct Output {
     error_colour: bool,
     /// Notes and spinners are only for a terminal.
     pub(crate) error_terminal: bool,
-    answers: Answers,
+    sink: Sink,
 }
 
 /// Where answers go. There are notes only beside those on stdout.
 #[derive(Clone, Debug)]
-enum Answers {
-    /// `needs_reader`: the program ends when nobody reads them any more.
+enum Sink {
+    /// `exit_on_close`: the program ends when nobody reads them any more.
     Stdout {
-        needs_reader: bool,
+        exit_on_close: bool,
     },
-    Kept(Rc<RefCell<String>>),
-    Nowhere,
+    Buffer(Rc<RefCell<String>>),
+    Discard,
 }
 
 impl Output {
@@ -45,33 +45,33 @@ impl Output {
             page,
             error_colour: error_terminal && !no_colour,
             error_terminal,
-            answers: Answers::Stdout { needs_reader: true },
+            sink: Sink::Stdout { exit_on_close: true },
         }
     }
 
     /// For a program that asks as `quorate -o json` is asked: answers go to where it finds them.
-    pub(crate) fn kept() -> (Output, Rc<RefCell<String>>) {
-        let kept = Rc::<RefCell<String>>::default();
+    pub(crate) fn captured() -> (Output, Rc<RefCell<String>>) {
+        let buffer = Rc::<RefCell<String>>::default();
         let output = Output {
             format: Format::Json,
             page: Page { columns: None, colour: false },
             error_colour: false,
             error_terminal: false,
-            answers: Answers::Kept(Rc::clone(&kept)),
+            sink: Sink::Buffer(Rc::clone(&buffer)),
         };
-        (output, kept)
+        (output, buffer)
     }
 
     /// For a command that only plans: what it would say is not true yet, and it asks no questions.
     pub(crate) fn muted(&self) -> Output {
-        Output { answers: Answers::Nowhere, error_terminal: false, ..self.clone() }
+        Output { sink: Sink::Discard, error_terminal: false, ..self.clone() }
     }
 
     /// For a command that must not end halfway, even if nobody reads what it says.
-    pub(crate) fn outlasting_its_reader(&self) -> Output {
+    pub(crate) fn ignoring_closed_stdout(&self) -> Output {
         let mut output = self.clone();
-        if let Answers::Stdout { needs_reader } = &mut output.answers {
-            *needs_reader = false;
+        if let Sink::Stdout { exit_on_close } = &mut output.sink {
+            *exit_on_close = false;
         }
         output
     }
@@ -81,57 +81,57 @@ impl Output {
     }
 
     /// Writes an answer: the view as JSON, or what `render` makes of the page.
-    pub(crate) fn answer<T: Serialize + ?Sized>(&self, view: &T, render: impl FnOnce(&Page) -> String) {
+    pub(crate) fn print_result<T: Serialize + ?Sized>(&self, view: &T, render: impl FnOnce(&Page) -> String) {
         if self.is_json() {
-            self.json(view);
+            self.print_json(view);
         } else {
-            self.text(render(&self.page).trim_end_matches('\n'));
+            self.print_line(render(&self.page).trim_end_matches('\n'));
         }
     }
 
     /// One line of JSON of a stream, or one line of text.
     pub(crate) fn stream_item<T: Serialize + ?Sized>(&self, view: &T, render: impl FnOnce(&Page) -> String) {
         if self.is_json() {
-            self.text(&serde_json::to_string(view).expect("views are plain objects"));
+            self.print_line(&serde_json::to_string(view).expect("views are plain objects"));
         } else {
-            self.text(render(&self.page).trim_end_matches('\n'));
+            self.print_line(render(&self.page).trim_end_matches('\n'));
         }
     }
 
-    fn json<T: Serialize + ?Sized>(&self, view: &T) {
-        self.text(&serde_json::to_string_pretty(view).expect("views are plain objects"));
+    fn print_json<T: Serialize + ?Sized>(&self, view: &T) {
+        self.print_line(&serde_json::to_string_pretty(view).expect("views are plain objects"));
     }
 
     /// A reader that has gone away (`quorate events | head`) is no failure: there is no reader left.
-    pub(crate) fn text(&self, text: &str) {
-        match &self.answers {
-            Answers::Stdout { needs_reader } => {
+    pub(crate) fn print_line(&self, text: &str) {
+        match &self.sink {
+            Sink::Stdout { exit_on_close } => {
                 let mut stdout = std::io::stdout().lock();
-                if writeln!(stdout, "{text}").and_then(|()| stdout.flush()).is_err() && *needs_reader {
+                if writeln!(stdout, "{text}").and_then(|()| stdout.flush()).is_err() && *exit_on_close {
                     std::process::exit(0);
                 }
             }
-            Answers::Kept(kept) => kept.borrow_mut().push_str(text),
-            Answers::Nowhere => {}
+            Sink::Buffer(buffer) => buffer.borrow_mut().push_str(text),
+            Sink::Discard => {}
         }
     }
 
     /// A line on stderr for people.
     pub(crate) fn note(&self, text: &str) {
-        if let Answers::Stdout { .. } = self.answers {
+        if let Sink::Stdout { .. } = self.sink {
             let _ = writeln!(std::io::stderr().lock(), "{text}");
         }
     }
 
     /// A user can read and answer.
-    pub(crate) fn can_ask(&self) -> bool {
+    pub(crate) fn is_interactive(&self) -> bool {
         self.error_terminal && std::io::stdin().is_terminal() && !self.is_json()
     }
 
     /// Whether the user goes on all the same.
-    pub(crate) fn ask(&self, what: &str) -> bool {
+    pub(crate) fn confirm(&self, warning: &str) -> bool {
         let mut stderr = std::io::stderr().lock();
-        let _ = write!(stderr, "{what}.\nGo on? [y/N] ").and_then(|()| stderr.flush());
+        let _ = write!(stderr, "{warning}.\nGo on? [y/N] ").and_then(|()| stderr.flush());
         let mut answer = String::new();
         let read = std::io::stdin().read_line(&mut answer);
         read.is_ok() && matches!(answer.trim().to_lowercase().as_str(), "y" | "yes")
@@ -148,7 +148,7 @@ impl Output {
     }
 
     /// One sentence, code and name, the next command.
-    pub(crate) fn failure(&self, failure: &Failure) {
+    pub(crate) fn print_failure(&self, failure: &Failure) {
         let text = if self.is_json() {
             serde_json::to_string(&failure.view()).expect("views are plain objects")
         } else {
@@ -160,10 +160,10 @@ impl Output {
 
 /// What COLUMNS says, or else the terminal. A pipe has room for whole lines.
 fn columns(terminal: bool) -> Option<usize> {
-    let asked = std::env::var("COLUMNS").ok().and_then(|columns| columns.trim().parse::<usize>().ok());
-    let asked = asked.filter(|columns| *columns > 0);
+    let requested = std::env::var("COLUMNS").ok().and_then(|columns| columns.trim().parse::<usize>().ok());
+    let requested = requested.filter(|columns| *columns > 0);
     let width = || comfy_table::Table::new().width().map(usize::from).filter(|_| terminal);
-    asked.or_else(width).map(|columns| columns.max(COLUMNS_MIN))
+    requested.or_else(width).map(|columns| columns.max(COLUMNS_MIN))
 }
 
 fn failure_text(failure: &Failure, colour: bool) -> String {
@@ -185,7 +185,7 @@ mod tests {
     use model::Win32Code;
 
     #[test]
-    fn an_error_is_a_sentence_a_code_and_a_command() {
+    fn error_has_message_code_and_next_command() {
         let failure =
             Failure::refused(Win32Code::ERROR_GROUP_NOT_FOUND, "There is no group \"Wep\"").next("quorate group list");
         let expected = "error: There is no group \"Wep\". (5013 ERROR_GROUP_NOT_FOUND)\nnext:  quorate group list";
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn an_error_without_a_next_command_has_one_line() {
+    fn error_without_next_command_is_one_line() {
         let failure = Failure::usage("Nothing to set.");
         assert_eq!(failure_text(&failure, false), "error: Nothing to set. (87 ERROR_INVALID_PARAMETER)");
     }

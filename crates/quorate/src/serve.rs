@@ -21,7 +21,7 @@ pub(crate) fn run(serve: &Serve) -> ExitCode {
         LogFormat::Human => service::LogFormat::Human,
         LogFormat::Json => service::LogFormat::Json,
     };
-    let start = service::Start {
+    let start = service::StartOptions {
         settings: serve.settings.clone(),
         state_dir: serve.state_dir.clone(),
         socket: serve.socket.clone(),

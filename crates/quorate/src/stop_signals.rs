@@ -1,6 +1,6 @@
 //! Ctrl-C, and what a service manager or a closed terminal sends: for commands that have something to end before they do.
 
-use crate::failure::Failure;
+use crate::exit_status::Failure;
 use std::task::Poll;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
@@ -13,7 +13,7 @@ impl StopSignals {
     pub(crate) fn new() -> Result<StopSignals, Failure> {
         let kinds = [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()];
         let signals: std::io::Result<Vec<_>> = kinds.into_iter().map(signal).collect();
-        Ok(StopSignals { signals: signals.map_err(|error| Failure::file("Signals cannot be received", &error))? })
+        Ok(StopSignals { signals: signals.map_err(|error| Failure::io("Signals cannot be received", &error))? })
     }
 
     pub(crate) async fn next(&mut self) {

@@ -2,7 +2,7 @@
 
 use crate::args::{Cli, Format};
 use crate::commands;
-use crate::failure::{Exit, Failure};
+use crate::exit_status::{Exit, Failure};
 use crate::output::Output;
 use crate::shell;
 use clap::error::ErrorKind;
@@ -10,26 +10,26 @@ use clap::{CommandFactory, Parser};
 use std::process::ExitCode;
 
 /// Prints what the parser has to say, and gives the exit status: 0 for help and version, 2 for an error.
-pub(crate) fn answer(error: &clap::Error) -> ExitCode {
-    let asked_for = matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion);
-    if asked_for || error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand {
+pub(crate) fn report(error: &clap::Error) -> ExitCode {
+    let was_requested = matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion);
+    if was_requested || error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand {
         // Help without a reader any more (`| head`) is no failure.
         let _ = error.print();
-        return if asked_for { Exit::Done.code() } else { Exit::Usage.code() };
+        return if was_requested { Exit::Success.code() } else { Exit::Usage.code() };
     }
-    let typed: Vec<String> = std::env::args().skip(1).collect();
-    let failure = failure(error, &typed);
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    let failure = to_failure(error, &args);
     if is_check(std::env::args()) {
-        let output = Output::from_environment(asked_format(std::env::args()));
+        let output = Output::from_environment(requested_format(std::env::args()));
         return commands::answer_usage_of_check(&failure, &output).code();
     }
-    Output::from_environment(asked_format(std::env::args())).failure(&failure);
+    Output::from_environment(requested_format(std::env::args())).print_failure(&failure);
     failure.exit.code()
 }
 
 /// What is wrong with the words behind `quorate`.
-pub(crate) fn failure(error: &clap::Error, typed: &[String]) -> Failure {
-    guessed(typed).unwrap_or_else(|| in_our_words(&error.render().to_string(), typed))
+pub(crate) fn to_failure(error: &clap::Error, args: &[String]) -> Failure {
+    suggest_equivalent(args).unwrap_or_else(|| from_clap_report(&error.render().to_string(), args))
 }
 
 /// A monitoring system that runs `check` reads its line and its exit status, also when something behind it is mistyped.
@@ -40,7 +40,7 @@ fn is_check(arguments: impl Iterator<Item = String>) -> bool {
 
 /// What users of pcs, crmsh, PowerShell, Nomad or systemctl try first, and the command that does it. Words that are left over are put
 /// behind it.
-const GUESSES: &[(&str, &str)] = &[
+const FOREIGN_COMMANDS: &[(&str, &str)] = &[
     ("drain", "node drain"),
     ("node standby", "node drain"),
     ("standby", "node drain"),
@@ -137,27 +137,27 @@ const GUESSES: &[(&str, &str)] = &[
 ];
 
 /// The command that is probably meant by one of another program.
-fn guessed(typed: &[String]) -> Option<Failure> {
-    let words: Vec<&str> = typed.iter().map(String::as_str).take_while(|word| !word.starts_with('-')).collect();
+fn suggest_equivalent(args: &[String]) -> Option<Failure> {
+    let words: Vec<&str> = args.iter().map(String::as_str).take_while(|word| !word.starts_with('-')).collect();
     let guess = |length: usize| {
         let tried = words.get(..length)?.join(" ").to_lowercase();
-        GUESSES.iter().find(|(guess, _)| *guess == tried).map(|(_, meant)| (tried, *meant, length))
+        FOREIGN_COMMANDS.iter().find(|(guess, _)| *guess == tried).map(|(_, equivalent)| (tried, *equivalent, length))
     };
-    let (tried, meant, length) = guess(2).or_else(|| guess(1))?;
-    let rest: Vec<&str> = meant.split(' ').chain(typed[length..].iter().map(String::as_str)).collect();
+    let (tried, equivalent, length) = guess(2).or_else(|| guess(1))?;
+    let rest: Vec<&str> = equivalent.split(' ').chain(args[length..].iter().map(String::as_str)).collect();
     let next = shell::quorate(&rest);
     // What is missing or wrong behind it is explained by its help.
     let next = if Cli::try_parse_from(std::iter::once("quorate").chain(rest)).is_ok() {
         next
     } else {
-        format!("quorate {meant} --help")
+        format!("quorate {equivalent} --help")
     };
-    Some(Failure::usage(format!("There is no command {tried:?}; quorate {meant} does that")).next(next))
+    Some(Failure::usage(format!("There is no command {tried:?}; quorate {equivalent} does that")).next(next))
 }
 
 /// The parser's report as one sentence and the command whose help explains it.
-fn in_our_words(report: &str, typed: &[String]) -> Failure {
-    let (complaint, rest) = report.split_once("\n\nUsage:").unwrap_or((report, ""));
+fn from_clap_report(clap_report: &str, args: &[String]) -> Failure {
+    let (complaint, rest) = clap_report.split_once("\n\nUsage:").unwrap_or((clap_report, ""));
     let complaint = complaint.strip_prefix("error: ").unwrap_or(complaint);
     let complaint = complaint.split("\n\nFor more information").next().unwrap_or_default();
     let sentence = complaint.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -165,14 +165,14 @@ fn in_our_words(report: &str, typed: &[String]) -> Failure {
     let command: Vec<&str> =
         usage.split_whitespace().take_while(|word| !word.starts_with(['<', '[', '-', '.'])).collect();
     // A wrong value comes without the usage.
-    let command = if command.is_empty() { command_of(typed) } else { command.join(" ") };
+    let command = if command.is_empty() { command_of(args) } else { command.join(" ") };
     Failure::usage(sentence).next(format!("{command} --help"))
 }
 
 /// The command that was typed, without its options and values.
-fn command_of(typed: &[String]) -> String {
+fn command_of(args: &[String]) -> String {
     let (mut command, mut words) = (Cli::command(), vec!["quorate"]);
-    for word in typed {
+    for word in args {
         if let Some(found) = command.find_subcommand(word).cloned() {
             command = found;
             words.push(word);
@@ -182,7 +182,7 @@ fn command_of(typed: &[String]) -> String {
 }
 
 /// `-o json` on a command line that could not be parsed.
-fn asked_format(arguments: impl Iterator<Item = String>) -> Format {
+fn requested_format(arguments: impl Iterator<Item = String>) -> Format {
     let arguments: Vec<String> = arguments.collect();
     let together = ["-ojson", "-o=json", "--output=json", "--json"];
     let apart = arguments.windows(2).any(|pair| matches!(pair[0].as_str(), "-o" | "--output") && pair[1] == "json");
@@ -195,12 +195,12 @@ mod tests {
     use super::*;
 
     fn complaint(line: &[&str]) -> Failure {
-        let typed: Vec<String> = line.iter().skip(1).map(|word| (*word).to_owned()).collect();
-        in_our_words(&Cli::try_parse_from(line).unwrap_err().render().to_string(), &typed)
+        let args: Vec<String> = line.iter().skip(1).map(|word| (*word).to_owned()).collect();
+        from_clap_report(&Cli::try_parse_from(line).unwrap_err().render().to_string(), &args)
     }
 
     #[test]
-    fn a_missing_argument_names_the_command_that_explains_it() {
+    fn missing_argument_suggests_the_help() {
         let failure = complaint(&["quorate", "group", "show"]);
         assert_eq!(failure.exit, Exit::Usage);
         assert_eq!(failure.refusal.message, "the following required arguments were not provided: <GROUP>");
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wrong_value_names_the_help_of_its_command() {
+    fn invalid_value_suggests_the_help() {
         let next = |line: &[&str]| complaint(line).refusal.next;
         assert_eq!(next(&["quorate", "revert", "foo"]), "quorate revert --help");
         assert_eq!(
@@ -218,17 +218,17 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_word_keeps_the_tip() {
+    fn unknown_subcommand_keeps_claps_tip() {
         let failure = complaint(&["quorate", "group", "mov", "Web"]);
         assert!(failure.refusal.message.contains("'move'"), "{}", failure.refusal.message);
         assert_eq!(failure.refusal.next, "quorate group --help");
     }
 
     #[test]
-    fn what_other_programs_call_it_leads_to_the_command() {
+    fn foreign_commands_suggest_their_equivalent() {
         let next = |line: &str| {
-            let typed: Vec<String> = line.split(' ').map(str::to_owned).collect();
-            guessed(&typed).map(|failure| failure.refusal.next)
+            let args: Vec<String> = line.split(' ').map(str::to_owned).collect();
+            suggest_equivalent(&args).map(|failure| failure.refusal.next)
         };
         assert_eq!(next("drain n1").as_deref(), Some("quorate node drain n1"));
         assert_eq!(next("resource move Web n2").as_deref(), Some("quorate group move Web n2"));
@@ -238,19 +238,19 @@ mod tests {
     }
 
     #[test]
-    fn every_guess_is_no_command_and_leads_to_one() {
-        for (guess, meant) in GUESSES {
+    fn foreign_commands_are_unknown_and_their_equivalents_exist() {
+        for (guess, equivalent) in FOREIGN_COMMANDS {
             let help = |words: &str| {
                 let line = std::iter::once("quorate").chain(words.split(' ')).chain(["--help"]);
                 Cli::try_parse_from(line).expect_err("help is no command").kind()
             };
-            assert_eq!(help(meant), ErrorKind::DisplayHelp, "{meant}");
+            assert_eq!(help(equivalent), ErrorKind::DisplayHelp, "{equivalent}");
             assert_ne!(help(guess), ErrorKind::DisplayHelp, "{guess}");
         }
     }
 
     #[test]
-    fn a_mistyped_check_is_still_a_check() {
+    fn mistyped_check_is_detected_as_check() {
         let is_check = |line: &str| is_check(line.split(' ').map(str::to_owned));
         assert!(is_check("quorate --cluster /x check --warning nodes"));
         assert!(is_check("quorate check --grup Web"));
@@ -259,8 +259,8 @@ mod tests {
     }
 
     #[test]
-    fn the_format_is_found_on_a_line_that_does_not_parse() {
-        let line = |words: &[&str]| asked_format(words.iter().map(|word| (*word).to_owned()));
+    fn format_is_detected_on_an_invalid_command_line() {
+        let line = |words: &[&str]| requested_format(words.iter().map(|word| (*word).to_owned()));
         assert_eq!(line(&["quorate", "x", "-o", "json"]), Format::Json);
         assert_eq!(line(&["quorate", "--output=json", "x"]), Format::Json);
         assert_eq!(line(&["quorate", "x", "json"]), Format::Human);

@@ -1,7 +1,7 @@
 //! Following a long operation to its end.
 
 use crate::commands::Session;
-use crate::failure::Failure;
+use crate::exit_status::Failure;
 use crate::shell;
 use crate::view::{GroupView, ResourceView};
 use indicatif::{ProgressBar, ProgressStyle};
@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 /// An object that stands still for so long in a state that is not the goal has come to its end there. Longer than the
 /// usual pause before a restart (RestartDelay).
-const STANDSTILL: Duration = Duration::from_secs(2);
+const STALL_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Ticks of the spinner.
 const TICK: Duration = Duration::from_millis(100);
@@ -23,7 +23,7 @@ pub(crate) enum GroupGoal {
     /// Owned by another node, the one that was named, and there as it was before.
     Moved(Option<String>),
     /// Nothing is under way any more.
-    AtRest,
+    Settled,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -35,14 +35,14 @@ pub(crate) enum ResourceGoal {
 
 impl GroupGoal {
     /// `Moving Web to n2`.
-    pub(crate) fn under_way(&self, group: &str) -> String {
+    pub(crate) fn progress_message(&self, group: &str) -> String {
         match self {
             GroupGoal::Online(None) => format!("Starting {group}"),
             GroupGoal::Online(Some(node)) => format!("Starting {group} on {node}"),
             GroupGoal::Offline => format!("Stopping {group}"),
             GroupGoal::Moved(None) => format!("Moving {group} to another node"),
             GroupGoal::Moved(Some(node)) => format!("Moving {group} to {node}"),
-            GroupGoal::AtRest => format!("Cancelling the move of {group}"),
+            GroupGoal::Settled => format!("Cancelling the move of {group}"),
         }
     }
 
@@ -51,15 +51,15 @@ impl GroupGoal {
             GroupGoal::Online(_) => "come online",
             GroupGoal::Offline => "go offline",
             GroupGoal::Moved(_) => "move",
-            GroupGoal::AtRest => "come to rest",
+            GroupGoal::Settled => "come to rest",
         }
     }
 
-    fn reached(&self, before: &client::GroupView, now: &client::GroupView) -> bool {
+    fn is_reached(&self, before: &client::GroupView, now: &client::GroupView) -> bool {
         match self {
             GroupGoal::Online(_) => now.state() == GroupState::Online,
             GroupGoal::Offline => now.state() == GroupState::Offline,
-            GroupGoal::AtRest => now.state() != GroupState::Pending,
+            GroupGoal::Settled => now.state() != GroupState::Pending,
             // What was not running before does not run afterwards.
             GroupGoal::Moved(_) => {
                 let runs_as_before = before.state() == GroupState::Offline
@@ -76,13 +76,13 @@ impl GroupGoal {
 
 impl ResourceGoal {
     /// `Restarting app`.
-    pub(crate) fn under_way(self, resource: &str) -> String {
-        let doing = match self {
+    pub(crate) fn progress_message(self, resource: &str) -> String {
+        let action = match self {
             ResourceGoal::Online => "Starting",
             ResourceGoal::Offline => "Stopping",
             ResourceGoal::Restarted => "Restarting",
         };
-        format!("{doing} {resource}")
+        format!("{action} {resource}")
     }
 
     fn verb(self) -> &'static str {
@@ -93,7 +93,7 @@ impl ResourceGoal {
         }
     }
 
-    fn reached(self, before: &client::ResourceView, now: &client::ResourceView) -> bool {
+    fn is_reached(self, before: &client::ResourceView, now: &client::ResourceView) -> bool {
         match self {
             ResourceGoal::Online => now.state() == ResourceState::Online,
             ResourceGoal::Offline => now.state() == ResourceState::Offline,
@@ -108,24 +108,24 @@ pub(crate) async fn group(
     before: client::GroupView,
     goal: &GroupGoal,
 ) -> Result<client::GroupView, Failure> {
-    let progress = Progress::start(session, &goal.under_way(&before.name));
-    let mut standstill = Standstill::default();
+    let progress = Progress::start(session, &goal.progress_message(&before.name));
+    let mut stall = StallDetector::default();
     let until = |now: &client::GroupView| {
         progress.show(&format!("{}: {} on {}", now.name, now.state, now.owner));
-        let standing =
+        let status =
             (now.state() != GroupState::Pending).then(|| format!("{} {} {}", now.state, now.owner_id, now.epoch));
-        goal.reached(&before, now) || standstill.lasts(standing)
+        goal.is_reached(&before, now) || stall.is_stalled(status)
     };
     let waited = session.client.wait_for_group(&before.id, until, session.global.timeout).await;
-    progress.end();
+    progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Group", &before.name, goal.verb()))?;
-    if goal.reached(&before, &now) {
+    if goal.is_reached(&before, &now) {
         return Ok(now);
     }
     let view = GroupView::from(now);
     let reason = view.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
     let message = format!("Group {} did not {}; {}{reason}", view.name, goal.verb(), group_state(&view));
-    Err(ended_elsewhere(&view.state, message).next(shell::quorate(&["group", "show", &view.name])))
+    Err(unexpected_state(&view.state, message).next(shell::quorate(&["group", "show", &view.name])))
 }
 
 /// Waits until the resource has reached its goal. Refused with the state it has come to instead.
@@ -134,18 +134,18 @@ pub(crate) async fn resource(
     before: client::ResourceView,
     goal: ResourceGoal,
 ) -> Result<client::ResourceView, Failure> {
-    let progress = Progress::start(session, &goal.under_way(&before.name));
-    let mut standstill = Standstill::default();
+    let progress = Progress::start(session, &goal.progress_message(&before.name));
+    let mut stall = StallDetector::default();
     let until = |now: &client::ResourceView| {
         progress.show(&format!("{}: {} on {}", now.name, now.state, now.owner));
         let pending = now.state().is_pending();
-        let standing = (!pending).then(|| format!("{} {} {}", now.state, now.owner_id, now.attempt));
-        goal.reached(&before, now) || standstill.lasts(standing)
+        let status = (!pending).then(|| format!("{} {} {}", now.state, now.owner_id, now.attempt));
+        goal.is_reached(&before, now) || stall.is_stalled(status)
     };
     let waited = session.client.wait_for_resource(&before.id, until, session.global.timeout).await;
-    progress.end();
+    progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Resource", &before.name, goal.verb()))?;
-    if goal.reached(&before, &now) {
+    if goal.is_reached(&before, &now) {
         return Ok(now);
     }
     let view = ResourceView::from(now);
@@ -155,7 +155,7 @@ pub(crate) async fn resource(
     if view.status_code == provider_failed.number() {
         return Err(Failure::refused(provider_failed, message).next(shell::quorate(&["group", "show", &view.group])));
     }
-    Err(ended_elsewhere(&view.state, message).next(shell::quorate(&["resource", "show", &view.name])))
+    Err(unexpected_state(&view.state, message).next(shell::quorate(&["resource", "show", &view.name])))
 }
 
 /// Waits until the asked service is a member in its present life: until then the cluster may not even have been formed.
@@ -171,9 +171,11 @@ pub(crate) async fn member(session: &Session<'_>, node: &str) -> Result<(), Fail
         }
     };
     let waited = tokio::time::timeout(session.global.timeout, joined).await;
-    progress.end();
-    let late = || model::Refusal::new(Win32Code::ERROR_TIMEOUT, "");
-    waited.unwrap_or_else(|_| Err(late())).map_err(|refusal| timed_out(refusal, "Node", node, "form the cluster"))
+    progress.finish();
+    let timeout_refusal = || model::Refusal::new(Win32Code::ERROR_TIMEOUT, "");
+    waited
+        .unwrap_or_else(|_| Err(timeout_refusal()))
+        .map_err(|refusal| timed_out(refusal, "Node", node, "form the cluster"))
 }
 
 /// Waits until the service of the node has joined.
@@ -184,7 +186,7 @@ pub(crate) async fn node_up(session: &Session<'_>, node: &str) -> Result<client:
         now.state() == NodeState::Up
     };
     let waited = session.client.wait_for_node(node, until, session.global.timeout).await;
-    progress.end();
+    progress.finish();
     waited.map_err(|refusal| timed_out(refusal, "Node", node, "come Up"))
 }
 
@@ -198,7 +200,7 @@ pub(crate) async fn drained(session: &Session<'_>, node: &str) -> Result<client:
         now.drain_status != IN_PROGRESS
     };
     let waited = session.client.wait_for_node(node, until, session.global.timeout).await;
-    progress.end();
+    progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Node", node, "become empty"))?;
     if now.drain_status != FAILED {
         return Ok(now);
@@ -212,14 +214,14 @@ pub(crate) async fn drained(session: &Session<'_>, node: &str) -> Result<client:
 }
 
 /// Waits until there is no such group any more.
-pub(crate) async fn group_gone(session: &Session<'_>, name: &str, id: &str) -> Result<(), Failure> {
+pub(crate) async fn group_deleted(session: &Session<'_>, name: &str, id: &str) -> Result<(), Failure> {
     let progress = Progress::start(session, &format!("Deleting {name}"));
     let until = |now: &client::GroupView| {
         progress.show(&format!("{}: {} on {}", now.name, now.state, now.owner));
         false
     };
     let waited = session.client.wait_for_group(id, until, session.global.timeout).await;
-    progress.end();
+    progress.finish();
     match waited {
         Err(refusal) if refusal.code == Win32Code::ERROR_GROUP_NOT_FOUND => Ok(()),
         Err(refusal) => Err(timed_out(refusal, "Group", name, "go")),
@@ -250,7 +252,7 @@ fn state_on(state: &str, owner: Option<&str>) -> String {
     format!("it is {} on {}", state.to_lowercase(), owner.unwrap_or("no node"))
 }
 
-fn ended_elsewhere(state: &str, message: String) -> Failure {
+fn unexpected_state(state: &str, message: String) -> Failure {
     let code = if state == GroupState::Failed.name() {
         Win32Code::ERROR_RESOURCE_FAILED
     } else {
@@ -269,21 +271,21 @@ fn timed_out(refusal: model::Refusal, kind: &str, name: &str, verb: &str) -> Fai
 
 /// For how long nothing has changed.
 #[derive(Default)]
-struct Standstill {
-    standing: Option<(String, Instant)>,
+struct StallDetector {
+    status: Option<(String, Instant)>,
 }
 
-impl Standstill {
+impl StallDetector {
     /// `standing` describes the object while nothing is under way.
-    fn lasts(&mut self, standing: Option<String>) -> bool {
-        match (standing, &self.standing) {
-            (Some(now), Some((before, since))) if now == *before => since.elapsed() >= STANDSTILL,
+    fn is_stalled(&mut self, status: Option<String>) -> bool {
+        match (status, &self.status) {
+            (Some(now), Some((before, since))) if now == *before => since.elapsed() >= STALL_TIMEOUT,
             (Some(now), _) => {
-                self.standing = Some((now, Instant::now()));
+                self.status = Some((now, Instant::now()));
                 false
             }
             (None, _) => {
-                self.standing = None;
+                self.status = None;
                 false
             }
         }
@@ -316,7 +318,7 @@ impl Progress {
         }
     }
 
-    fn end(&self) {
+    fn finish(&self) {
         if let Some(bar) = &self.bar {
             bar.finish_and_clear();
         }

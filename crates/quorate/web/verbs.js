@@ -2,7 +2,7 @@
 
 import { cluster } from './state.js';
 
-/** All verbs; crates/quorate/src/web/ask.rs allows the same. Some have a button only where an explanation suggests them. */
+/** All verbs; crates/quorate/src/web/command.rs allows the same. Some have a button only where an explanation suggests them. */
 export const VERBS = new Set(
     Object.entries({
         group: ['online', 'offline', 'move', 'cancel', 'maintenance', 'pin', 'unpin'],

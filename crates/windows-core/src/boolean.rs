@@ -32,14 +32,14 @@ impl BOOL {
 }
 
 impl From<bool> for BOOL {
-    fn from(truth: bool) -> BOOL {
-        BOOL(i32::from(truth))
+    fn from(value: bool) -> BOOL {
+        BOOL(i32::from(value))
     }
 }
 
 impl From<BOOL> for bool {
-    fn from(truth: BOOL) -> bool {
-        truth.as_bool()
+    fn from(value: BOOL) -> bool {
+        value.as_bool()
     }
 }
 

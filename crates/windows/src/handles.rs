@@ -5,7 +5,7 @@ use crate::Win32::Networking::Clustering::*;
 use crate::Win32::System::Registry::HKEY;
 use crate::Win32::System::Services::SC_HANDLE;
 
-macro_rules! handles {
+macro_rules! impl_is_invalid {
     ($($name:ident)*) => {$(
         impl $name {
             /// Neither null nor all ones.
@@ -16,17 +16,17 @@ macro_rules! handles {
     )*};
 }
 
-handles! {
+impl_is_invalid! {
     HCHANGE HCLUSCRYPTPROVIDER HCLUSENUM HCLUSENUMEX HCLUSTER HGROUP HGROUPENUM HGROUPENUMEX HGROUPSET HGROUPSETENUM
     HNETINTERFACE HNETINTERFACEENUM HNETWORK HNETWORKENUM HNODE HNODEENUM HNODEENUMEX HREGBATCH HREGBATCHNOTIFICATION
     HREGBATCHPORT HREGREADBATCH HREGREADBATCHREPLY HRESENUM HRESENUMEX HRESOURCE HRESTYPEENUM
 }
 
-macro_rules! sent {
+macro_rules! impl_send {
     ($($name:ty)*) => {$(
         // SAFETY: it is a number that leads to an object through a table, whatever thread asks.
         unsafe impl Send for $name {}
     )*};
 }
 
-sent! { HANDLE HKEY SC_HANDLE }
+impl_send! { HANDLE HKEY SC_HANDLE }

@@ -22,11 +22,11 @@ pub use original::*;
 #[doc(hidden)]
 pub mod callbacks_0_59;
 #[cfg(not(windows))]
-mod codes;
-#[cfg(not(windows))]
 mod handles;
 #[cfg(not(windows))]
 mod version;
+#[cfg(not(windows))]
+mod win32_error;
 
 #[cfg(not(windows))]
 #[allow(

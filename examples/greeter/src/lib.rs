@@ -15,12 +15,12 @@ use std::sync::{Arc, Mutex};
 use std::thread::{JoinHandle, sleep, spawn};
 use std::time::Duration;
 
-const PATIENCE: Duration = Duration::from_secs(2);
+const IO_TIMEOUT: Duration = Duration::from_secs(2);
 /// Between two tries to get the port.
-const AGAIN: Duration = Duration::from_millis(100);
+const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
 struct Greeter {
-    at: SocketAddr,
+    address: SocketAddr,
     greeting: String,
     /// The thread that answers, and what tells it to end.
     server: Mutex<Option<(JoinHandle<()>, Arc<AtomicBool>)>>,
@@ -33,7 +33,7 @@ impl Resource for Greeter {
         let greeting = context.property("Greeting").unwrap_or("Hello");
         let node = context.variable("QUORATE_NODE").unwrap_or_default();
         Ok(Greeter {
-            at: (Ipv4Addr::LOCALHOST, port).into(),
+            address: (Ipv4Addr::LOCALHOST, port).into(),
             greeting: format!("{greeting} from {node}\n"),
             server: Mutex::new(None),
         })
@@ -42,33 +42,33 @@ impl Resource for Greeter {
     /// Waits while another program has the port.
     fn online(&self, pending: &Pending) -> Result<(), Error> {
         let listener = loop {
-            match TcpListener::bind(self.at) {
+            match TcpListener::bind(self.address) {
                 Ok(listener) => break listener,
-                Err(error) if error.kind() == ErrorKind::AddrInUse && pending.progress() => sleep(AGAIN),
-                Err(error) => return Err(format!("{} cannot be used: {error}", self.at).into()),
+                Err(error) if error.kind() == ErrorKind::AddrInUse && pending.progress() => sleep(RETRY_INTERVAL),
+                Err(error) => return Err(format!("{} cannot be used: {error}", self.address).into()),
             }
         };
-        let ends = Arc::new(AtomicBool::new(false));
-        let (greeting, told) = (self.greeting.clone(), Arc::clone(&ends));
+        let stop = Arc::new(AtomicBool::new(false));
+        let (greeting, should_stop) = (self.greeting.clone(), Arc::clone(&stop));
         let server = spawn(move || {
-            for visitor in listener.incoming() {
-                if told.load(Ordering::SeqCst) {
+            for client in listener.incoming() {
+                if should_stop.load(Ordering::SeqCst) {
                     return;
                 }
                 // A client that has gone already misses the greeting.
-                let _ = visitor.and_then(|mut visitor| visitor.write_all(greeting.as_bytes()));
+                let _ = client.and_then(|mut client| client.write_all(greeting.as_bytes()));
             }
         });
-        *self.server.lock().unwrap() = Some((server, ends));
-        pending.context().log(Level::Information, &format!("listening on {}", self.at));
+        *self.server.lock().unwrap() = Some((server, stop));
+        pending.context().log(Level::Information, &format!("listening on {}", self.address));
         Ok(())
     }
 
     fn terminate(&self) {
-        let Some((server, ends)) = self.server.lock().unwrap().take() else { return };
-        ends.store(true, Ordering::SeqCst);
+        let Some((server, stop)) = self.server.lock().unwrap().take() else { return };
+        stop.store(true, Ordering::SeqCst);
         // It looks when a client connects.
-        drop(TcpStream::connect_timeout(&self.at, PATIENCE));
+        drop(TcpStream::connect_timeout(&self.address, IO_TIMEOUT));
         let _ = server.join();
     }
 
@@ -77,10 +77,10 @@ impl Resource for Greeter {
     }
 
     fn is_alive(&self) -> bool {
-        let greeted = TcpStream::connect_timeout(&self.at, PATIENCE).and_then(|mut visitor| {
-            visitor.set_read_timeout(Some(PATIENCE))?;
+        let greeted = TcpStream::connect_timeout(&self.address, IO_TIMEOUT).and_then(|mut client| {
+            client.set_read_timeout(Some(IO_TIMEOUT))?;
             let mut text = String::new();
-            visitor.read_to_string(&mut text)?;
+            client.read_to_string(&mut text)?;
             Ok(text == self.greeting)
         });
         greeted.unwrap_or(false)

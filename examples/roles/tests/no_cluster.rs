@@ -3,7 +3,7 @@
 use std::process::Command;
 
 #[test]
-fn without_a_cluster_roles_fails_and_lists_nothing() {
+fn roles_fails_without_a_cluster() {
     let mut roles = Command::new(env!("CARGO_BIN_EXE_roles"));
     let output = roles.env("QUORATE_CLUSTER", "/nowhere/quorate.sock").output().expect("it runs");
     assert_eq!((output.status.code(), output.stdout.len()), (Some(1), 0), "{output:?}");

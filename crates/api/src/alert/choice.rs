@@ -49,8 +49,8 @@ impl Topic {
 impl Choice {
     /// Every word, with what it means.
     pub fn words() -> impl Iterator<Item = (&'static str, &'static str)> {
-        let levels = LEVELS.iter().map(|(_, word, meaning)| (*word, *meaning));
-        levels.chain(Topic::ALL.iter().map(|(_, word, meaning)| (*word, *meaning)))
+        let levels = LEVELS.iter().map(|(_, word, description)| (*word, *description));
+        levels.chain(Topic::ALL.iter().map(|(_, word, description)| (*word, *description)))
     }
 }
 
@@ -78,15 +78,15 @@ impl FromStr for Choice {
             return Ok(Choice::Sentence(number));
         }
         // `failovers` and `nodedown` are no other words.
-        let letters = |word: &str| word.replace(['-', ' '], "");
-        let is_it = |known: &str| letters(known) == letters(word.strip_suffix('s').unwrap_or(&word));
-        let level = LEVELS.iter().find(|(_, known, _)| is_it(known));
-        let topic = Topic::ALL.iter().find(|(_, known, _)| is_it(known)).map(|(topic, ..)| Choice::Topic(*topic));
+        let normalize = |word: &str| word.replace(['-', ' '], "");
+        let is_match = |known: &str| normalize(known) == normalize(word.strip_suffix('s').unwrap_or(&word));
+        let level = LEVELS.iter().find(|(_, known, _)| is_match(known));
+        let topic = Topic::ALL.iter().find(|(_, known, _)| is_match(known)).map(|(topic, ..)| Choice::Topic(*topic));
         level.map(|(level, ..)| *level).or(topic).ok_or_else(|| {
             let near = model::near_name(&word, Choice::words().map(|(word, _)| word));
             let words: Vec<&str> = Choice::words().map(|(word, _)| word).collect();
-            let meant = near.map_or(String::new(), |near| format!("; did you mean {near}?"));
-            format!("{text:?} is none of {}, and no number of an event{meant}", words.join(", "))
+            let suggestion = near.map_or(String::new(), |near| format!("; did you mean {near}?"));
+            format!("{text:?} is none of {}, and no number of an event{suggestion}", words.join(", "))
         })
     }
 }
@@ -96,7 +96,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_word_is_read_as_it_is_written() {
+    fn keywords_round_trip() {
         for (word, _) in Choice::words() {
             assert_eq!(word.parse::<Choice>().map(|choice| choice.to_string()), Ok(word.to_owned()));
         }

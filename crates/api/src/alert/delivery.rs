@@ -16,18 +16,18 @@ pub struct Delivery {
 }
 
 /// Between the parts of a line; no text has it.
-const BETWEEN: char = '\t';
+const SEPARATOR: char = '\t';
 
 impl Delivery {
     pub fn to_line(&self) -> String {
-        let plain = |text: &str| text.replace(|c: char| c.is_control(), " ");
+        let sanitize = |text: &str| text.replace(|c: char| c.is_control(), " ");
         let numbers = [self.wall.0, self.event, self.tries.into(), self.left_out].map(|number| number.to_string());
-        [&numbers[..], &[plain(&self.failure), plain(&self.text)]].concat().join(&BETWEEN.to_string())
+        [&numbers[..], &[sanitize(&self.failure), sanitize(&self.text)]].concat().join(&SEPARATOR.to_string())
     }
 
     /// `None` for what is no such line.
     pub fn from_line(line: &str) -> Option<Delivery> {
-        let mut parts = line.splitn(6, BETWEEN);
+        let mut parts = line.splitn(6, SEPARATOR);
         let mut number = || parts.next()?.parse::<u64>().ok();
         let (wall, event, tries, left_out) = (WallTime(number()?), number()?, number()?, number()?);
         let (failure, text) = (parts.next()?.to_owned(), parts.next()?.to_owned());
@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_says_what_was_done() {
+    fn log_line_round_trips() {
         let done = Delivery {
             wall: WallTime(1_700_000_000_000),
             event: 412,
@@ -53,8 +53,8 @@ mod tests {
         let failed = Delivery { failure: "no\tanswer\n".into(), ..done.clone() };
         let read = Delivery::from_line(&failed.to_line()).expect("a line");
         assert_eq!((read.failure.as_str(), read.text), ("no answer ", done.text));
-        for wrong in ["", "1\t2", "a\t2\t3\t4\t\tx"] {
-            assert_eq!(Delivery::from_line(wrong), None);
+        for invalid in ["", "1\t2", "a\t2\t3\t4\t\tx"] {
+            assert_eq!(Delivery::from_line(invalid), None);
         }
     }
 }

@@ -1,10 +1,10 @@
 //! A cluster of machines that are no nodes yet. The first of them that is at hand here makes the cluster, and the cluster takes in the
 //! others; a client is answered by sockets of the machines themselves, so one of them has to be at hand.
 
+use super::add_node::{AddWait, NewNode};
 use super::machines::{Machine, Machines};
-use super::take_in::{AddWait, NewNode};
 use super::{Course, Phase, Step};
-use crate::joining::{JoiningMachine, Standing};
+use crate::nodes::joining::{JoinStatus, JoiningMachine};
 use crate::{Client, Endpoint, Object, PropertyChange, PropertyScope, ResourceView};
 use model::GroupState;
 use model::ResourceState;
@@ -16,8 +16,8 @@ use tokio::time::{Instant, sleep};
 /// Nodes of one cluster (policies 12.38).
 const NODES_MAX: usize = 64;
 /// How long a service gets to become a member, and a resource to come online.
-const UP: Duration = Duration::from_secs(60);
-const LOOK_AGAIN: Duration = Duration::from_millis(50);
+const START_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const CLUSTER_GROUP: u32 = 1;
 const CLUSTER_NAME: &str = "Cluster Name";
 
@@ -36,29 +36,29 @@ impl NewCluster {
     pub async fn create(&self, course: &mut Course<'_>) -> Result<Client, Refusal> {
         course.start(Phase::Initialize, &self.name)?;
         course.ended(Phase::Initialize, &self.name, self.check())?;
-        let machines = self.find(course).await?;
+        let machines = self.find_machines(course).await?;
         let endpoint = machines.iter().filter_map(|machine| machine.local.clone()).reduce(Endpoint::or);
-        let (mut others, at_hand) = (machines, |machine: &Machine| machine.local.is_some());
-        let (Some(endpoint), Some(first)) = (endpoint, others.iter().position(at_hand)) else {
+        let (mut others, is_local) = (machines, |machine: &Machine| machine.local.is_some());
+        let (Some(endpoint), Some(first)) = (endpoint, others.iter().position(is_local)) else {
             course.start(Phase::FormingCluster, &self.name)?;
-            return course.ended(Phase::FormingCluster, &self.name, Err(self.none_at_hand()));
+            return course.ended(Phase::FormingCluster, &self.name, Err(self.no_local_machine()));
         };
         let first = others.remove(first);
-        course.reached(10);
+        course.set_progress(10);
 
         course.start(Phase::FormingCluster, &first.name)?;
-        let (client, made) = match form(&self.name, &first, &endpoint).await {
+        let (client, result) = match form_cluster(&self.name, &first, &endpoint).await {
             Ok(client) => (client, Ok(())),
             Err((Some(client), refusal)) => (client, Err(refusal)),
             Err((None, refusal)) => return course.ended(Phase::FormingCluster, &first.name, Err(refusal)),
         };
-        let made = match course.ended(Phase::FormingCluster, &first.name, made) {
+        let result = match course.ended(Phase::FormingCluster, &first.name, result) {
             Ok(()) => self.complete(&client, others, course).await,
             Err(refusal) => Err(refusal),
         };
-        match made {
+        match result {
             Ok(()) => Ok(client),
-            Err(refusal) => Err(undo(&self.name, &client, refusal, course).await),
+            Err(refusal) => Err(roll_back(&self.name, &client, refusal, course).await),
         }
     }
 
@@ -90,7 +90,7 @@ impl NewCluster {
     }
 
     /// All machines, none of them a node yet, and each of its join code.
-    async fn find(&self, course: &mut Course<'_>) -> Result<Vec<Machine>, Refusal> {
+    async fn find_machines(&self, course: &mut Course<'_>) -> Result<Vec<Machine>, Refusal> {
         let known = match Machines::known() {
             Ok(known) => known,
             Err(why) => return course.ended(Phase::ValidateNodeState, &self.name, Err(why)),
@@ -98,40 +98,40 @@ impl NewCluster {
         let mut machines = Vec::new();
         for name in &self.machines {
             course.start(Phase::ValidateNodeState, name)?;
-            let found = self.try_machine(&known, name).await;
+            let found = self.check_machine(&known, name).await;
             machines.push(course.ended(Phase::ValidateNodeState, name, found)?);
         }
         Ok(machines)
     }
 
-    async fn try_machine(&self, known: &Machines, name: &str) -> Result<Machine, Refusal> {
-        let tried = async {
+    async fn check_machine(&self, known: &Machines, name: &str) -> Result<Machine, Refusal> {
+        let attempt = async {
             let machine = known.find(name).await?;
             JoiningMachine::connect(&machine.address.to_string()).await?.try_code(&machine.code).await?;
             Ok(machine)
         };
-        let refusal: Refusal = match tried.await {
+        let refusal: Refusal = match attempt.await {
             Ok(machine) => return Ok(machine),
             Err(refusal) => refusal,
         };
         if refusal.code != Win32Code::ERROR_CLUSTER_NODE_ALREADY_MEMBER {
             return Err(refusal);
         }
-        let of_this_name = async {
+        let has_same_cluster_name = async {
             let address = known.address(name).await?;
-            let standing = JoiningMachine::connect(&address.to_string()).await?.standing().await?;
+            let status = JoiningMachine::connect(&address.to_string()).await?.join_status().await?;
             Ok::<_, Refusal>(
-                matches!(standing, Standing::Configured(node) if fold::equals(&node.cluster_name, &self.name)),
+                matches!(status, JoinStatus::Configured(node) if fold::equals(&node.cluster_name, &self.name)),
             )
         };
-        let code = match of_this_name.await {
+        let code = match has_same_cluster_name.await {
             Ok(true) => Win32Code::ERROR_CLUSTER_CANT_CREATE_DUP_CLUSTER_NAME,
             _ => Win32Code::ERROR_NODE_CANNOT_BE_CLUSTERED,
         };
         Err(Refusal { code, ..refusal })
     }
 
-    fn none_at_hand(&self) -> Refusal {
+    fn no_local_machine(&self) -> Refusal {
         let message = format!(
             "The cluster {} is made on one of its machines, as root, or by a user who can open the socket of its service: none of them is at \
              hand here",
@@ -142,19 +142,19 @@ impl NewCluster {
     }
 
     async fn complete(&self, client: &Client, others: Vec<Machine>, course: &mut Course<'_>) -> Result<(), Refusal> {
-        let share = 70 / self.machines.len() as u32;
-        let wait = AddWait { to_add: None, to_be_up: Some(UP) };
+        let percent_each = 70 / self.machines.len() as u32;
+        let wait = AddWait { to_add: None, to_be_up: Some(START_TIMEOUT) };
         for (done, machine) in (1..).zip(others) {
-            client.take_in(&NewNode::from(machine), wait, &mut course.stoppable()).await?;
-            course.reached(10 + share * done);
+            client.take_in(&NewNode::from(machine), wait, &mut course.cancellable()).await?;
+            course.set_progress(10 + percent_each * done);
         }
-        self.put_addresses(client, course).await?;
-        course.reached(100);
+        self.create_addresses(client, course).await?;
+        course.set_progress(100);
         Ok(())
     }
 
     /// The addresses of the cluster, any of which is enough for its name.
-    async fn put_addresses(&self, client: &Client, course: &mut Course<'_>) -> Result<(), Refusal> {
+    async fn create_addresses(&self, client: &Client, course: &mut Course<'_>) -> Result<(), Refusal> {
         let groups = client.groups().await?;
         let core = groups.into_iter().find(|group| group.group_type == CLUSTER_GROUP);
         let Some(core) = core.filter(|_| !self.addresses.is_empty()) else { return Ok(()) };
@@ -170,12 +170,12 @@ impl NewCluster {
         }
         course.start(Phase::ClusterGroupOnline, &core.name)?;
         client.offline_group(&core.id).await?;
-        client.wait_for_group(&core.id, |group| group.state() == GroupState::Offline, UP).await?;
+        client.wait_for_group(&core.id, |group| group.state() == GroupState::Offline, START_TIMEOUT).await?;
         client.set_dependencies(CLUSTER_NAME, &names.join(" or ")).await?;
         client.online_group(&core.id, None).await?;
         let settled =
             |group: &crate::GroupView| group.state() != GroupState::Pending && group.state() != GroupState::Offline;
-        let group = client.wait_for_group(&core.id, settled, UP).await?;
+        let group = client.wait_for_group(&core.id, settled, START_TIMEOUT).await?;
         if group.state() != GroupState::Online {
             let resources = client.resources().await?;
             let failed = resources
@@ -201,12 +201,12 @@ fn not_online(failed: Option<&ResourceView>) -> Refusal {
 }
 
 /// A cluster of the first machine alone. A failure after which there may be one comes with a client of it.
-async fn form(name: &str, first: &Machine, endpoint: &Endpoint) -> Result<Client, (Option<Client>, Refusal)> {
+async fn form_cluster(name: &str, first: &Machine, endpoint: &Endpoint) -> Result<Client, (Option<Client>, Refusal)> {
     let local = first.local.as_ref().unwrap_or(endpoint);
     let client = Client::connect(local).await.map_err(|refusal| (None, refusal))?;
     let created = client.create_cluster(name, &first.name, &first.address.to_string()).await;
     created.map_err(|refusal| (None, refusal))?;
-    let deadline = Instant::now() + UP;
+    let deadline = Instant::now() + START_TIMEOUT;
     let why = loop {
         let why = match client.status().await {
             Ok(status) if status.member => break None,
@@ -216,7 +216,7 @@ async fn form(name: &str, first: &Machine, endpoint: &Endpoint) -> Result<Client
         if Instant::now() >= deadline {
             break Some(why.next("quorate status"));
         }
-        sleep(LOOK_AGAIN).await;
+        sleep(POLL_INTERVAL).await;
     };
     match why {
         // From here on any of the machines at hand does.
@@ -241,12 +241,12 @@ async fn create_address(client: &Client, group: &str, name: &str, ip: IpAddr, pr
 }
 
 /// Every machine that became a node is none again.
-async fn undo(name: &str, client: &Client, why: Refusal, course: &mut Course<'_>) -> Refusal {
-    course.beyond_return();
+async fn roll_back(name: &str, client: &Client, why: Refusal, course: &mut Course<'_>) -> Refusal {
+    course.disable_cancel();
     drop(course.start(Phase::FailureCleanup, name));
-    let mut deaf = |_: &Step| true;
-    let undone = client.destroy_cluster(&mut Course::new(&mut deaf)).await;
-    drop(course.ended(Phase::FailureCleanup, name, undone));
+    let mut ignore_progress = |_: &Step| true;
+    let result = client.destroy_cluster(&mut Course::new(&mut ignore_progress)).await;
+    drop(course.ended(Phase::FailureCleanup, name, result));
     why
 }
 
@@ -262,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_a_cluster_is_refused_before_anything_is_asked() {
+    fn check_rejects_invalid_specifications() {
         assert_eq!(code("lab", &["n1", "n2"], &[("10.0.0.9", 24), ("fd00::9", 64)]), 0);
         assert_eq!(code("", &["n1"], &[]), 87);
         assert_eq!(code("lab", &[], &[]), 87);

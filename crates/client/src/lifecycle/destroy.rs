@@ -2,7 +2,7 @@
 //! forgets that it was a node.
 
 use super::{Course, Phase};
-use crate::joining::{JoiningMachine, Standing};
+use crate::nodes::joining::{JoinStatus, JoiningMachine};
 use crate::{Client, GroupView, NodeView};
 use model::GroupState;
 use model::NodeState;
@@ -13,12 +13,12 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 /// How long a group gets to go offline.
-const OFFLINE: Duration = Duration::from_secs(180);
+const OFFLINE_TIMEOUT: Duration = Duration::from_secs(180);
 /// Between two attempts to take a group offline of which something is pending.
-const OFFLINE_AGAIN: Duration = Duration::from_millis(50);
+const OFFLINE_RETRY_INTERVAL: Duration = Duration::from_millis(50);
 /// How long a machine gets to end what it runs and to start again.
-const CLEANED: Duration = Duration::from_secs(60);
-const LOOK_AGAIN: Duration = Duration::from_millis(100);
+const CLEANUP_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 impl Client {
     /// Takes everything offline, deletes it, and has every machine forget that it was a node. Before the cluster has decided that it is over
@@ -31,19 +31,19 @@ impl Client {
         let nodes = self.nodes().await?;
         course.end(Phase::Initialize, &name)?;
         self.delete_groups(course).await?;
-        course.reached(50);
+        course.set_progress(50);
         // No computer objects are kept anywhere but in the database.
         course.start(Phase::CleanupNames, &name)?;
-        let decided = self.execute(&Command::Cluster(ClusterCommand::Destroy)).await;
-        course.ended(Phase::CleanupNames, &name, decided)?;
-        course.beyond_return();
-        self.clean(&name, &nodes, course).await
+        let result = self.execute(&Command::Cluster(ClusterCommand::Destroy)).await;
+        course.ended(Phase::CleanupNames, &name, result)?;
+        course.disable_cancel();
+        self.clean_up_nodes(&name, &nodes, course).await
     }
 
     async fn delete_groups(&self, course: &mut Course<'_>) -> Result<(), Refusal> {
         let groups = self.groups().await?;
         let (core, others): (Vec<_>, Vec<_>) = groups.into_iter().partition(|group| group.core);
-        let share = 50 / (others.len() as u32 + 1);
+        let percent_each = 50 / (others.len() as u32 + 1);
         for (done, group) in (1..).zip(&others) {
             course.start(Phase::OfflineGroup, &group.name)?;
             let offline = self.take_offline(group).await;
@@ -51,7 +51,7 @@ impl Client {
             course.start(Phase::DeleteGroup, &group.name)?;
             let deleted = self.delete_group_and_wait(group).await;
             course.ended(Phase::DeleteGroup, &group.name, deleted)?;
-            course.reached(share * done);
+            course.set_progress(percent_each * done);
         }
         for group in core.iter().filter(|group| group.group_type == group_type::CORE_CLUSTER) {
             course.start(Phase::CoreGroupCleanup, &group.name)?;
@@ -62,43 +62,43 @@ impl Client {
     }
 
     async fn take_offline(&self, group: &GroupView) -> Result<(), Refusal> {
-        let given_up = Instant::now() + OFFLINE;
+        let deadline = Instant::now() + OFFLINE_TIMEOUT;
         loop {
             match self.offline_group(&group.id).await {
                 // Nothing of it runs, and now it is not tried again.
                 Err(refusal) if refusal.code == Win32Code::ERROR_RESOURCE_FAILED => return Ok(()),
                 Err(refusal) if refusal.code == Win32Code::ERROR_GROUP_NOT_FOUND => return Ok(()),
                 // What is pending comes to rest first.
-                Err(refusal) if refusal.code == Win32Code::ERROR_INVALID_STATE && Instant::now() < given_up => {
-                    sleep(OFFLINE_AGAIN).await;
+                Err(refusal) if refusal.code == Win32Code::ERROR_INVALID_STATE && Instant::now() < deadline => {
+                    sleep(OFFLINE_RETRY_INTERVAL).await;
                 }
-                asked => {
-                    asked?;
+                result => {
+                    result?;
                     break;
                 }
             }
         }
-        let quiet = |group: &GroupView| matches!(group.state(), GroupState::Offline | GroupState::Failed);
-        self.wait_for_group(&group.id, quiet, OFFLINE).await.map(|_| ())
+        let is_stopped = |group: &GroupView| matches!(group.state(), GroupState::Offline | GroupState::Failed);
+        self.wait_for_group(&group.id, is_stopped, OFFLINE_TIMEOUT).await.map(|_| ())
     }
 
     async fn delete_group_and_wait(&self, group: &GroupView) -> Result<(), Refusal> {
-        let gone = |refusal: Refusal| match refusal.code {
+        let ignore_not_found = |refusal: Refusal| match refusal.code {
             Win32Code::ERROR_GROUP_NOT_FOUND => Ok(()),
             _ => Err(refusal),
         };
         match self.delete_group(&group.id, true).await {
-            Err(refusal) => gone(refusal),
-            Ok(_) => match self.wait_for_group(&group.id, |_| false, OFFLINE).await {
-                Err(refusal) => gone(refusal),
+            Err(refusal) => ignore_not_found(refusal),
+            Ok(_) => match self.wait_for_group(&group.id, |_| false, OFFLINE_TIMEOUT).await {
+                Err(refusal) => ignore_not_found(refusal),
                 Ok(_) => Ok(()),
             },
         }
     }
 
-    async fn clean(&self, name: &str, nodes: &[NodeView], course: &mut Course<'_>) -> Result<(), Refusal> {
-        let deadline = Instant::now() + CLEANED;
-        let share = 50 / nodes.len().max(1) as u32;
+    async fn clean_up_nodes(&self, name: &str, nodes: &[NodeView], course: &mut Course<'_>) -> Result<(), Refusal> {
+        let deadline = Instant::now() + CLEANUP_TIMEOUT;
+        let percent_each = 50 / nodes.len().max(1) as u32;
         let mut last = Ok(());
         for (done, node) in (1..).zip(nodes) {
             course.start(Phase::EvictNode, &node.name)?;
@@ -117,7 +117,7 @@ impl Client {
                     last = Err(why);
                 }
             }
-            course.reached(50 + share * done);
+            course.set_progress(50 + percent_each * done);
         }
         last
     }
@@ -126,10 +126,10 @@ impl Client {
 /// Its machine says itself that it is not a node of the cluster any more.
 async fn wait_until_cleaned(cluster: &str, node: &NodeView, deadline: Instant) -> Result<(), Refusal> {
     loop {
-        let why = match standing(&node.address).await {
-            Ok(Standing::Unconfigured(_)) => return Ok(()),
-            Ok(Standing::Configured(now)) if now.cluster_name != cluster || now.node_id != node.id => return Ok(()),
-            Ok(Standing::Configured(_)) => "it is still a node".to_owned(),
+        let why = match query_join_status(&node.address).await {
+            Ok(JoinStatus::Unconfigured(_)) => return Ok(()),
+            Ok(JoinStatus::Configured(now)) if now.cluster_name != cluster || now.node_id != node.id => return Ok(()),
+            Ok(JoinStatus::Configured(_)) => "it is still a node".to_owned(),
             Err(refusal) => refusal.message,
         };
         if Instant::now() >= deadline {
@@ -140,12 +140,12 @@ async fn wait_until_cleaned(cluster: &str, node: &NodeView, deadline: Instant) -
             return Err(Refusal::new(Win32Code::ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP, message)
                 .next("quorate node reset --force"));
         }
-        sleep(LOOK_AGAIN).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
-async fn standing(address: &str) -> Result<Standing, Refusal> {
-    JoiningMachine::connect(address).await?.standing().await
+async fn query_join_status(address: &str) -> Result<JoinStatus, Refusal> {
+    JoiningMachine::connect(address).await?.join_status().await
 }
 
 fn was_down(node: &NodeView) -> Refusal {

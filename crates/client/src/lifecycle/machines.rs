@@ -9,7 +9,7 @@
 //! The file has a line for each machine, `NAME CODE [IP[:PORT]]`, or `NAME /path/to/its/socket [IP[:PORT]]` for a service that can be asked for
 //! its code; `#` begins a comment. It has to belong to the user, and no other user may read it.
 
-use crate::cluster_file::user_folder;
+use crate::connection::cluster_file::user_config_dir;
 use crate::{Client, Endpoint};
 use model::{Refusal, Win32Code, fold};
 use proto::joining::JoinCode;
@@ -18,25 +18,25 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 /// The port between nodes.
-pub(crate) const PORT: u16 = 3343;
-const VARIABLE: &str = "QUORATE_JOIN_CODES";
+pub(crate) const DEFAULT_NODE_PORT: u16 = 3343;
+const JOIN_CODES_VARIABLE: &str = "QUORATE_JOIN_CODES";
 
 /// What is known of machines beforehand.
 #[derive(Clone, Debug, Default)]
 pub struct Machines {
-    known: Vec<Known>,
+    known: Vec<MachineEntry>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
-struct Known {
+struct MachineEntry {
     name: String,
-    proof: Proof,
+    code_source: CodeSource,
     /// Where its node-to-node service listens, when it is not where the name leads.
     address: Option<SocketAddr>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
-enum Proof {
+enum CodeSource {
     Code(JoinCode),
     Socket(PathBuf),
 }
@@ -55,9 +55,9 @@ pub struct Machine {
 impl Machines {
     /// What the user's file says; without one, nothing. Refused with ERROR_ACCESS_DENIED when others may read it.
     pub fn known() -> Result<Machines, Refusal> {
-        let path = match std::env::var_os(VARIABLE).filter(|path| !path.is_empty()) {
+        let path = match std::env::var_os(JOIN_CODES_VARIABLE).filter(|path| !path.is_empty()) {
             Some(path) => PathBuf::from(path),
-            None => match user_folder().map(|folder| folder.join("join-codes")) {
+            None => match user_config_dir().map(|dir| dir.join("join-codes")) {
                 Some(path) if path.exists() => path,
                 _ => return Ok(Machines::default()),
             },
@@ -69,8 +69,8 @@ impl Machines {
         let refuse = |code, message: String| Refusal::new(code, format!("{}: {message}", path.display()));
         let unreadable = |error: std::io::Error| refuse(Win32Code::ERROR_FILE_NOT_FOUND, error.to_string());
         let metadata = std::fs::metadata(path).map_err(unreadable)?;
-        let mine = metadata.uid() == rustix::process::geteuid().as_raw();
-        if !mine || metadata.mode() & 0o077 != 0 {
+        let is_owner = metadata.uid() == rustix::process::geteuid().as_raw();
+        if !is_owner || metadata.mode() & 0o077 != 0 {
             let message = "a join code lets its reader make that machine a node, so the file has to belong to the user, with mode 0600";
             let next = format!("chmod 600 {}", model::shell_word(&path.display().to_string()));
             return Err(refuse(Win32Code::ERROR_ACCESS_DENIED, message.into()).next(next));
@@ -81,7 +81,7 @@ impl Machines {
         let lines = text.lines().map(|line| line.split('#').next().unwrap_or_default().trim());
         let known = (1..).zip(lines).filter(|(_, line)| !line.is_empty());
         let known = known.map(|(number, line)| {
-            read_line(line).ok_or_else(|| {
+            parse_line(line).ok_or_else(|| {
                 let message = format!("line {number} is not NAME CODE [IP[:PORT]]");
                 refuse(Win32Code::ERROR_INVALID_DATA, message).next("quorate node join-code")
             })
@@ -92,17 +92,17 @@ impl Machines {
     /// The machine of this name. Refused with ERROR_ACCESS_DENIED when nothing proves to it that it is meant.
     pub async fn find(&self, name: &str) -> Result<Machine, Refusal> {
         match self.known.iter().find(|known| fold::equals(&known.name, name)) {
-            Some(Known { proof: Proof::Code(code), address, .. }) => {
+            Some(MachineEntry { code_source: CodeSource::Code(code), address, .. }) => {
                 let address = match address {
                     Some(address) => *address,
-                    None => look_up(name, PORT).await?,
+                    None => resolve_host(name, DEFAULT_NODE_PORT).await?,
                 };
                 Ok(Machine { name: name.to_owned(), address, code: code.clone(), local: None })
             }
-            Some(Known { proof: Proof::Socket(path), address, .. }) => {
+            Some(MachineEntry { code_source: CodeSource::Socket(path), address, .. }) => {
                 by_socket(name, Endpoint::unix(path), *address).await
             }
-            None => this_machine(name).await?.ok_or_else(|| unknown(name)),
+            None => this_machine(name).await?.ok_or_else(|| no_join_code(name)),
         }
     }
 
@@ -112,22 +112,22 @@ impl Machines {
             if let Some(address) = known.address {
                 return Ok(address);
             }
-            if let Proof::Socket(path) = &known.proof {
+            if let CodeSource::Socket(path) = &known.code_source {
                 return address_of(&Endpoint::unix(path)).await;
             }
         }
         if let Ok(address) = name.parse() {
             return Ok(address);
         }
-        match node_of_the_local_cluster(name).await {
+        match local_cluster_node_address(name).await {
             Some(address) => Ok(address),
-            None => look_up(name, PORT).await,
+            None => resolve_host(name, DEFAULT_NODE_PORT).await,
         }
     }
 }
 
 /// Where a node of the cluster that this machine belongs to listens.
-async fn node_of_the_local_cluster(name: &str) -> Option<SocketAddr> {
+async fn local_cluster_node_address(name: &str) -> Option<SocketAddr> {
     let client = Client::connect(&Endpoint::meant().ok()?).await.ok()?;
     let nodes = client.with_consistency(crate::Consistency::Local).nodes().await.ok()?;
     nodes.iter().find(|node| fold::equals(&node.name, name))?.address.parse().ok()
@@ -138,7 +138,7 @@ async fn this_machine(name: &str) -> Result<Option<Machine>, Refusal> {
     let endpoint = Endpoint::meant()?;
     let Ok(client) = Client::connect(&endpoint).await else { return Ok(None) };
     match client.join_code().await {
-        Ok(shown) if fold::equals(&shown.host_name, name) => by_socket(name, endpoint, None).await.map(Some),
+        Ok(info) if fold::equals(&info.host_name, name) => by_socket(name, endpoint, None).await.map(Some),
         Ok(_) => Ok(None),
         // It is a node: of this name, or of another.
         Err(refusal) => match client.status().await {
@@ -150,11 +150,11 @@ async fn this_machine(name: &str) -> Result<Option<Machine>, Refusal> {
 
 async fn by_socket(name: &str, endpoint: Endpoint, address: Option<SocketAddr>) -> Result<Machine, Refusal> {
     let client = Client::connect(&endpoint).await?;
-    let shown = client.join_code().await?;
-    let code = shown.code.parse().map_err(|_| not_understood("its join code", &shown.code))?;
+    let info = client.join_code().await?;
+    let code = info.code.parse().map_err(|_| invalid_response("its join code", &info.code))?;
     let address = match address {
         Some(address) => address,
-        None => own_address(&shown)?,
+        None => own_address(&info)?,
     };
     Ok(Machine { name: name.to_owned(), address, code, local: Some(endpoint) })
 }
@@ -163,31 +163,31 @@ async fn by_socket(name: &str, endpoint: Endpoint, address: Option<SocketAddr>) 
 async fn address_of(endpoint: &Endpoint) -> Result<SocketAddr, Refusal> {
     let client = Client::connect(endpoint).await?;
     match client.join_code().await {
-        Ok(shown) => own_address(&shown),
+        Ok(info) => own_address(&info),
         Err(_) => {
             let addresses = client.status().await?.listen_addresses;
             let found = addresses.iter().find_map(|address| address.parse().ok());
-            found.ok_or_else(|| not_understood("its address", &addresses.join(", ")))
+            found.ok_or_else(|| invalid_response("its address", &addresses.join(", ")))
         }
     }
 }
 
 /// Where it waits, or its only address; with several the file has to say which.
-fn own_address(shown: &crate::ShownJoinCode) -> Result<SocketAddr, Refusal> {
-    let listens: SocketAddr =
-        shown.listen_address.parse().map_err(|_| not_understood("its address", &shown.listen_address))?;
-    if !listens.ip().is_unspecified() {
-        return Ok(listens);
+fn own_address(info: &crate::ShownJoinCode) -> Result<SocketAddr, Refusal> {
+    let listen_address: SocketAddr =
+        info.listen_address.parse().map_err(|_| invalid_response("its address", &info.listen_address))?;
+    if !listen_address.ip().is_unspecified() {
+        return Ok(listen_address);
     }
-    match &shown.addresses[..] {
+    match &info.addresses[..] {
         [only] => only
             .parse()
-            .map(|ip: IpAddr| SocketAddr::new(ip, listens.port()))
-            .map_err(|_| not_understood("its address", only)),
+            .map(|ip: IpAddr| SocketAddr::new(ip, listen_address.port()))
+            .map_err(|_| invalid_response("its address", only)),
         several => {
             let message = format!(
                 "The machine {} has {} addresses ({}): say in the file of join codes which other nodes are to use",
-                shown.host_name,
+                info.host_name,
                 several.len(),
                 several.join(", ")
             );
@@ -197,7 +197,7 @@ fn own_address(shown: &crate::ShownJoinCode) -> Result<SocketAddr, Refusal> {
 }
 
 /// What the name service says; an address of this machine's own loopback only when there is no other.
-async fn look_up(name: &str, port: u16) -> Result<SocketAddr, Refusal> {
+async fn resolve_host(name: &str, port: u16) -> Result<SocketAddr, Refusal> {
     let found = tokio::net::lookup_host((name, port)).await.map(|found| found.collect::<Vec<_>>()).unwrap_or_default();
     let other = found.iter().find(|address| !address.ip().is_loopback());
     other.or(found.first()).copied().ok_or_else(|| {
@@ -206,7 +206,7 @@ async fn look_up(name: &str, port: u16) -> Result<SocketAddr, Refusal> {
     })
 }
 
-fn unknown(name: &str) -> Refusal {
+fn no_join_code(name: &str) -> Refusal {
     let message = format!(
         "Nothing proves to the machine '{name}' that it is meant: its join code is not in the file of join codes, and it is not this \
          machine, or its service's socket cannot be opened"
@@ -214,25 +214,29 @@ fn unknown(name: &str) -> Refusal {
     Refusal::new(Win32Code::ERROR_ACCESS_DENIED, message).next("quorate node join-code")
 }
 
-fn not_understood(what: &str, said: &str) -> Refusal {
-    let message = format!("What the machine says is {what} was not understood: {said:?}");
+fn invalid_response(what: &str, text: &str) -> Refusal {
+    let message = format!("What the machine says is {what} was not understood: {text:?}");
     Refusal::new(Win32Code::ERROR_INVALID_DATA, message).next("quorate --version")
 }
 
-fn read_line(line: &str) -> Option<Known> {
-    let mut words = line.split_whitespace();
-    let (name, proof) = (words.next()?, words.next()?);
-    let address = words.next().map(|text| read_address(text).ok_or(())).transpose().ok()?;
-    if words.next().is_some() {
+fn parse_line(line: &str) -> Option<MachineEntry> {
+    let mut fields = line.split_whitespace();
+    let (name, code_source) = (fields.next()?, fields.next()?);
+    let address = fields.next().map(|text| parse_address(text).ok_or(())).transpose().ok()?;
+    if fields.next().is_some() {
         return None;
     }
-    let proof = if proof.contains('/') { Proof::Socket(proof.into()) } else { Proof::Code(proof.parse().ok()?) };
-    Some(Known { name: name.to_owned(), proof, address })
+    let code_source = if code_source.contains('/') {
+        CodeSource::Socket(code_source.into())
+    } else {
+        CodeSource::Code(code_source.parse().ok()?)
+    };
+    Some(MachineEntry { name: name.to_owned(), code_source, address })
 }
 
-/// `IP` or `IP:PORT`; the port is 3343 when it is not said.
-fn read_address(text: &str) -> Option<SocketAddr> {
-    text.parse().map(|ip: IpAddr| SocketAddr::new(ip, PORT)).or_else(|_| text.parse()).ok()
+/// `IP` or `IP:DEFAULT_NODE_PORT`; the port is 3343 when it is not said.
+fn parse_address(text: &str) -> Option<SocketAddr> {
+    text.parse().map(|ip: IpAddr| SocketAddr::new(ip, DEFAULT_NODE_PORT)).or_else(|_| text.parse()).ok()
 }
 
 #[cfg(test)]
@@ -241,36 +245,36 @@ mod tests {
     use std::os::unix::fs::PermissionsExt;
 
     fn write(text: &str, mode: u32) -> (tempfile::TempDir, PathBuf) {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().join("join-codes");
+        let dir = tempfile::tempdir().expect("a folder");
+        let path = dir.path().join("join-codes");
         std::fs::write(&path, text).expect("written");
         std::fs::set_permissions(&path, std::fs::Permissions::from_mode(mode)).expect("it is ours");
-        (folder, path)
+        (dir, path)
     }
 
     #[test]
-    fn a_file_says_code_and_place_of_each_machine() {
+    fn read_parses_codes_sockets_and_addresses() {
         let text = "# the lab\nn1 /run/quorate/quorate.sock\n\nN2 K7QF-2MPA-XWZ3-LD5T 10.0.0.2 # new\nn3 k7qf2mpaxwz3ld5t [::1]:4000\n";
         let (_folder, path) = write(text, 0o600);
         let known = Machines::read(&path).expect("it is read").known;
         let code: JoinCode = "K7QF-2MPA-XWZ3-LD5T".parse().expect("a code");
-        let machine = |name: &str, proof, address: Option<&str>| Known {
+        let machine = |name: &str, code_source, address: Option<&str>| MachineEntry {
             name: name.into(),
-            proof,
+            code_source,
             address: address.map(|text| text.parse().expect("an address")),
         };
         assert_eq!(
             known,
             [
-                machine("n1", Proof::Socket("/run/quorate/quorate.sock".into()), None),
-                machine("N2", Proof::Code(code.clone()), Some("10.0.0.2:3343")),
-                machine("n3", Proof::Code(code), Some("[::1]:4000")),
+                machine("n1", CodeSource::Socket("/run/quorate/quorate.sock".into()), None),
+                machine("N2", CodeSource::Code(code.clone()), Some("10.0.0.2:3343")),
+                machine("n3", CodeSource::Code(code), Some("[::1]:4000")),
             ]
         );
     }
 
     #[test]
-    fn a_file_that_others_read_or_that_is_none_is_refused() {
+    fn read_refuses_insecure_invalid_or_missing_file() {
         let refused = |text: &str, mode| Machines::read(&write(text, mode).1).expect_err("refused").code;
         for mode in [0o644, 0o640, 0o601] {
             assert_eq!(refused("n1 K7QF-2MPA-XWZ3-LD5T", mode), Win32Code::ERROR_ACCESS_DENIED);

@@ -5,17 +5,17 @@
 //!
 //! Start reading at [`Course`], then [`machines`] (where a machine is, and what proves that it is meant), [`create`] and [`destroy`].
 
+mod add_node;
 mod create;
 mod destroy;
+mod machine_state;
 mod machines;
 mod replace;
-mod standing;
-mod take_in;
 
+pub use add_node::{AddWait, NewNode};
 pub use create::NewCluster;
+pub use machine_state::{CloudType, MachineState, cloud_types, machine_state};
 pub use machines::{Machine, Machines};
-pub use standing::{CloudType, MachineState, cloud_types, machine_state};
-pub use take_in::{AddWait, NewNode};
 
 use model::{Refusal, Win32Code};
 
@@ -84,55 +84,55 @@ pub struct Course<'a> {
     listener: &'a mut Listener<'a>,
     percent: u32,
     /// What was begun cannot be stopped any more: the listener only hears.
-    beyond: bool,
+    cancel_disabled: bool,
 }
 
 impl<'a> Course<'a> {
     pub fn new(listener: &'a mut Listener<'a>) -> Course<'a> {
-        Course { listener, percent: 0, beyond: false }
+        Course { listener, percent: 0, cancel_disabled: false }
     }
 
     /// From here on "stop" is not heeded.
-    pub(crate) fn beyond_return(&mut self) {
-        self.beyond = true;
+    pub(crate) fn disable_cancel(&mut self) {
+        self.cancel_disabled = true;
     }
 
     /// A part that may be stopped although another one cannot be any more.
-    pub(crate) fn stoppable(&mut self) -> Course<'_> {
-        Course { listener: self.listener, percent: self.percent, beyond: false }
+    pub(crate) fn cancellable(&mut self) -> Course<'_> {
+        Course { listener: self.listener, percent: self.percent, cancel_disabled: false }
     }
 
-    pub(crate) fn reached(&mut self, percent: u32) {
+    pub(crate) fn set_progress(&mut self, percent: u32) {
         self.percent = self.percent.max(percent.min(100));
     }
 
     /// A phase begins. Refused with ERROR_CANCELLED when it is to stop.
     pub fn start(&mut self, phase: Phase, object: &str) -> Result<(), Refusal> {
-        self.say(phase, StepKind::Start, Severity::Informational, object, None)
+        self.report(phase, StepKind::Start, Severity::Informational, object, None)
     }
 
     pub(crate) fn end(&mut self, phase: Phase, object: &str) -> Result<(), Refusal> {
-        self.say(phase, StepKind::End, Severity::Informational, object, None)
+        self.report(phase, StepKind::End, Severity::Informational, object, None)
     }
 
     /// It goes on all the same.
     pub(crate) fn warn(&mut self, phase: Phase, object: &str, why: &Refusal) -> Result<(), Refusal> {
-        self.say(phase, StepKind::Report, Severity::Warning, object, Some(why))
+        self.report(phase, StepKind::Report, Severity::Warning, object, Some(why))
     }
 
     /// Passes on what a phase came to; a failure is told first.
-    pub fn ended<T>(&mut self, phase: Phase, object: &str, done: Result<T, Refusal>) -> Result<T, Refusal> {
-        match done {
-            Ok(done) => self.end(phase, object).map(|()| done),
+    pub fn ended<T>(&mut self, phase: Phase, object: &str, result: Result<T, Refusal>) -> Result<T, Refusal> {
+        match result {
+            Ok(result) => self.end(phase, object).map(|()| result),
             Err(why) => {
                 // Whatever the answer is, it does not go on.
-                drop(self.say(phase, StepKind::End, Severity::Fatal, object, Some(&why)));
+                drop(self.report(phase, StepKind::End, Severity::Fatal, object, Some(&why)));
                 Err(why)
             }
         }
     }
 
-    fn say(
+    fn report(
         &mut self,
         phase: Phase,
         kind: StepKind,
@@ -149,12 +149,12 @@ impl<'a> Course<'a> {
             status: why.map_or(Win32Code::ERROR_SUCCESS, |why| why.code),
             message: why.map_or(String::new(), |why| why.message.clone()),
         };
-        if (self.listener)(&step) || self.beyond { Ok(()) } else { Err(stopped()) }
+        if (self.listener)(&step) || self.cancel_disabled { Ok(()) } else { Err(cancelled()) }
     }
 }
 
 /// The code is unconfirmed.
-fn stopped() -> Refusal {
+fn cancelled() -> Refusal {
     Refusal::new(Win32Code::ERROR_CANCELLED, "It was stopped by the program that asked for it").next("quorate status")
 }
 
@@ -163,22 +163,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_listens_hears_everything_and_may_stop_it_until_it_is_too_late() {
-        let mut heard = Vec::new();
+    fn listener_gets_all_steps_and_cancels_until_disabled() {
+        let mut reports = Vec::new();
         let mut listener = |step: &Step| {
-            heard.push((step.phase as i32, step.kind as i32, step.severity as i32, step.percent, step.status.0));
+            reports.push((step.phase as i32, step.kind as i32, step.severity as i32, step.percent, step.status.0));
             step.phase != Phase::EvictNode
         };
         let mut course = Course::new(&mut listener);
         assert_eq!(course.start(Phase::Initialize, ""), Ok(()));
-        course.reached(30);
-        course.reached(20);
+        course.set_progress(30);
+        course.set_progress(20);
         let why = Refusal::new(Win32Code::ERROR_CLUSTER_NODE_DOWN, "");
         assert_eq!(course.ended::<()>(Phase::NodeUp, "n1", Err(why.clone())), Err(why.clone()));
         assert_eq!(course.warn(Phase::EvictNode, "n1", &why).unwrap_err().code, Win32Code::ERROR_CANCELLED);
-        course.beyond_return();
+        course.disable_cancel();
         assert_eq!(course.end(Phase::EvictNode, "n1"), Ok(()));
         let expected = [(1, 1, 1, 0, 0), (302, 3, 3, 30, 5050), (404, 4, 2, 30, 5050), (404, 3, 1, 30, 0)];
-        assert_eq!(heard, expected);
+        assert_eq!(reports, expected);
     }
 }

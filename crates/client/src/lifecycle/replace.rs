@@ -5,7 +5,7 @@
 //! leaves a cluster with both, and an administrator sets the new node's owners and properties, or evicts it.
 
 use super::Course;
-use super::take_in::{AddWait, NewNode};
+use super::add_node::{AddWait, NewNode};
 use crate::{Client, NodeView, Object};
 use api::keys;
 use model::NodeState;
@@ -25,9 +25,9 @@ impl Client {
         wait: AddWait,
         course: &mut Course<'_>,
     ) -> Result<NodeView, Refusal> {
-        let old = self.node_that_is_down(current).await?;
+        let old = self.down_node(current).await?;
         let machine = self.find_machine(new).await?;
-        self.put_in_place_of(&old, &NewNode::from(machine), wait, course).await
+        self.add_replacement(&old, &NewNode::from(machine), wait, course).await
     }
 
     /// As [`Client::replace_node`], with what the caller knows of the machine.
@@ -38,12 +38,12 @@ impl Client {
         wait: AddWait,
         course: &mut Course<'_>,
     ) -> Result<NodeView, Refusal> {
-        let old = self.node_that_is_down(current).await?;
+        let old = self.down_node(current).await?;
         self.check_new_node(&new.name).await?;
-        self.put_in_place_of(&old, new, wait, course).await
+        self.add_replacement(&old, new, wait, course).await
     }
 
-    async fn node_that_is_down(&self, name: &str) -> Result<NodeView, Refusal> {
+    async fn down_node(&self, name: &str) -> Result<NodeView, Refusal> {
         let node = self.node(name).await?;
         if node.state() == NodeState::Down {
             return Ok(node);
@@ -53,7 +53,7 @@ impl Client {
         Err(Refusal::new(Win32Code::ERROR_CLUSTER_NODE_UP, message).next(next))
     }
 
-    async fn put_in_place_of(
+    async fn add_replacement(
         &self,
         old: &NodeView,
         new: &NewNode,
@@ -61,14 +61,14 @@ impl Client {
         course: &mut Course<'_>,
     ) -> Result<NodeView, Refusal> {
         let node = self.take_in(new, wait, course).await?;
-        self.hand_down_properties(old, &node).await?;
-        self.hand_down_owners(old, &node).await?;
+        self.copy_node_properties(old, &node).await?;
+        self.copy_owner_entries(old, &node).await?;
         self.evict_node(&old.name).await?;
         self.node(&node.name).await
     }
 
     /// Votes, site, capacity: all properties that were set.
-    async fn hand_down_properties(&self, old: &NodeView, new: &NodeView) -> Result<(), Refusal> {
+    async fn copy_node_properties(&self, old: &NodeView, new: &NodeView) -> Result<(), Refusal> {
         for scope in [PropertyScope::Common, PropertyScope::Private] {
             let changes: Vec<PropertyChange> = self
                 .properties(Object::Node(&old.name), scope)
@@ -88,9 +88,9 @@ impl Client {
     }
 
     /// Adds the new node to every list of owners that has the old one, at the same place where the list is ordered.
-    async fn hand_down_owners(&self, old: &NodeView, new: &NodeView) -> Result<(), Refusal> {
-        for of_type in self.resource_types().await? {
-            let path = join(keys::RESOURCE_TYPES, &of_type.name);
+    async fn copy_owner_entries(&self, old: &NodeView, new: &NodeView) -> Result<(), Refusal> {
+        for resource_type in self.resource_types().await? {
+            let path = join(keys::RESOURCE_TYPES, &resource_type.name);
             let (old, new) = (old.id.to_string(), new.id.to_string());
             if let Ok(Value::MultiSz(mut owners)) = self.value(&path, keys::POSSIBLE_OWNERS).await
                 && owners.contains(&old)
@@ -108,8 +108,8 @@ impl Client {
         }
         for group in self.groups().await? {
             let mut owners = group.preferred_owners;
-            if let Some(place) = owners.iter().position(|owner| *owner == old.name) {
-                owners[place].clone_from(&new.name);
+            if let Some(index) = owners.iter().position(|owner| *owner == old.name) {
+                owners[index].clone_from(&new.name);
                 self.set_preferred_owners(&group.name, &owners).await?;
             }
         }

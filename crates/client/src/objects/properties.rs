@@ -231,7 +231,7 @@ mod tests {
     use model::property::{Syntax, table};
 
     #[test]
-    fn every_property_of_the_tables_has_its_constant() {
+    fn constants_match_property_tables() {
         let tables = [
             ("cluster", ObjectKind::Cluster),
             ("node", ObjectKind::Node),

@@ -1,6 +1,6 @@
 //! Calls: what is sent, what comes back, and what happens when the connection breaks.
 
-use crate::canned::{DEADLINE, Facts, Service};
+use crate::fake_service::{DEADLINE, FakeService, FakeState};
 use bytes::Bytes;
 use model::{NodeId, Refusal, Value, Win32Code};
 use proto::client::query_reply::Result as Answer;
@@ -11,10 +11,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 #[tokio::test]
-async fn commands_arrive_as_they_were_meant() {
+async fn commands_arrive_unchanged() {
     let directory = tempfile::tempdir().expect("a directory");
-    let facts = Arc::new(Facts::default());
-    let service = Service::start(&directory.path().join("socket"), &facts);
+    let state = Arc::new(FakeState::default());
+    let service = FakeService::start(&directory.path().join("socket"), &state);
     let client = service.client().await;
 
     let id = client.create_group("Web", 9999).await.expect("done");
@@ -29,22 +29,22 @@ async fn commands_arrive_as_they_were_meant() {
     let moved =
         GroupCommand::Move { group: "Web".into(), node: Some("node2".into()), flags: 0, parameters: Vec::new() };
     let set = ResourceCommand::SetProperties { resource: "Site".into(), scope, changes };
-    assert_eq!(facts.commands(), [Command::Group(create), Command::Group(moved), Command::Resource(set)]);
-    let ids = facts.request_ids();
+    assert_eq!(state.commands(), [Command::Group(create), Command::Group(moved), Command::Resource(set)]);
+    let ids = state.request_ids();
     assert!(ids.iter().all(|id| id.len() == 16));
     assert!(ids[0] != ids[1] && ids[1] != ids[2]);
 }
 
 #[tokio::test]
-async fn answers_are_given_as_they_are() {
+async fn responses_are_passed_through() {
     let directory = tempfile::tempdir().expect("a directory");
-    let facts = Arc::new(Facts::default());
-    let service = Service::start(&directory.path().join("socket"), &facts);
+    let state = Arc::new(FakeState::default());
+    let service = FakeService::start(&directory.path().join("socket"), &state);
     let client = service.client().await;
     let refusal = Refusal::new(Win32Code::ERROR_GROUP_NOT_FOUND, "no").next("quorate group list");
-    for answer in [Ok(Reply::Pending), Ok(Reply::Stored), Err(refusal)] {
-        *facts.answer.lock().expect("unharmed") = answer.clone();
-        assert_eq!(client.online_group("Web", None).await, answer);
+    for response in [Ok(Reply::Pending), Ok(Reply::Stored), Err(refusal)] {
+        *state.response.lock().expect("unharmed") = response.clone();
+        assert_eq!(client.online_group("Web", None).await, response);
     }
     assert_eq!(client.group("nothing").await.expect_err("refused").code, Win32Code::ERROR_GROUP_NOT_FOUND);
     // An answer to another question, and none.
@@ -53,60 +53,60 @@ async fn answers_are_given_as_they_are() {
 }
 
 #[tokio::test]
-async fn a_request_keeps_its_id_while_it_is_asked_again() {
+async fn retries_reuse_request_id() {
     let directory = tempfile::tempdir().expect("a directory");
-    let facts = Arc::new(Facts::default());
-    let service = Service::start(&directory.path().join("socket"), &facts);
+    let state = Arc::new(FakeState::default());
+    let service = FakeService::start(&directory.path().join("socket"), &state);
     let client = service.client().await;
-    *facts.failures.lock().expect("unharmed") = 3;
+    *state.failures.lock().expect("unharmed") = 3;
     assert_eq!(client.offline_group("Web").await, Ok(Reply::Done));
-    let ids = facts.request_ids();
+    let ids = state.request_ids();
     assert_eq!(ids.len(), 4);
     assert!(ids.iter().all(|id| *id == ids[0]));
 }
 
 #[tokio::test]
-async fn another_service_is_asked_when_one_dies() {
+async fn request_fails_over_to_next_service() {
     let directory = tempfile::tempdir().expect("a directory");
     let (first, second) = (directory.path().join("first"), directory.path().join("second"));
-    let (dying, living) = (Arc::new(Facts::default()), Arc::new(Facts::default()));
-    let service = Service::start(&first, &dying);
-    let _other = Service::start(&second, &living);
+    let (dying, surviving) = (Arc::new(FakeState::default()), Arc::new(FakeState::default()));
+    let service = FakeService::start(&first, &dying);
+    let _other = FakeService::start(&second, &surviving);
     let client = Client::connect(&Endpoint::unix(&first).or(Endpoint::unix(&second))).await.expect("listens");
 
-    dying.silent.send_replace(true);
-    let asking = tokio::spawn(async move { client.offline_group("Web").await });
-    let begin = Instant::now();
+    dying.unresponsive.send_replace(true);
+    let request = tokio::spawn(async move { client.offline_group("Web").await });
+    let started_at = Instant::now();
     while dying.request_ids().is_empty() {
-        assert!(begin.elapsed() < DEADLINE, "the first service was not asked");
+        assert!(started_at.elapsed() < DEADLINE, "the first service was not asked");
         tokio::task::yield_now().await;
     }
     drop(service);
-    assert_eq!(asking.await.expect("no panic"), Ok(Reply::Done));
-    assert_eq!(living.request_ids(), dying.request_ids());
+    assert_eq!(request.await.expect("no panic"), Ok(Reply::Done));
+    assert_eq!(surviving.request_ids(), dying.request_ids());
 }
 
 #[tokio::test]
-async fn a_service_that_restarts_is_found_again() {
+async fn client_reconnects_to_restarted_service() {
     let directory = tempfile::tempdir().expect("a directory");
     let path = directory.path().join("socket");
-    let facts = Arc::new(Facts::default());
-    let service = Service::start(&path, &facts);
+    let state = Arc::new(FakeState::default());
+    let service = FakeService::start(&path, &state);
     let client = service.client().await;
     client.offline_group("Web").await.expect("done");
     drop(service);
-    let asking = {
+    let request = {
         let client = client.clone();
         tokio::spawn(async move { client.offline_group("Web").await })
     };
     tokio::task::yield_now().await;
-    let _service = Service::start(&path, &facts);
-    assert_eq!(asking.await.expect("no panic"), Ok(Reply::Done));
+    let _service = FakeService::start(&path, &state);
+    assert_eq!(request.await.expect("no panic"), Ok(Reply::Done));
     assert_eq!(client.offline_group("Web").await, Ok(Reply::Done));
 }
 
 #[tokio::test]
-async fn where_nobody_listens_is_said_at_once() {
+async fn connect_fails_fast_without_listener() {
     let directory = tempfile::tempdir().expect("a directory");
     let endpoint = Endpoint::unix(directory.path().join("nothing")).or(Endpoint::tcp("127.0.0.1:1"));
     let refusal = Client::connect(&endpoint).await.expect_err("refused");
@@ -117,40 +117,44 @@ async fn where_nobody_listens_is_said_at_once() {
 }
 
 #[tokio::test]
-async fn silence_ends_with_a_timeout() {
+async fn unresponsive_service_times_out() {
     let directory = tempfile::tempdir().expect("a directory");
-    let facts = Arc::new(Facts::default());
-    let service = Service::start(&directory.path().join("socket"), &facts);
+    let state = Arc::new(FakeState::default());
+    let service = FakeService::start(&directory.path().join("socket"), &state);
     let client = service.client().await.with_request_timeout(Duration::from_millis(50));
-    facts.silent.send_replace(true);
+    state.unresponsive.send_replace(true);
     assert_eq!(client.offline_group("Web").await.expect_err("refused").code, Win32Code::ERROR_TIMEOUT);
-    assert_eq!(facts.request_ids().len(), 1);
+    assert_eq!(state.request_ids().len(), 1);
 }
 
 /// Each case: how often the connection breaks after the request was taken, what the service answers then, and what the caller is told.
 #[tokio::test]
-async fn a_change_is_refused_only_when_it_was_certainly_not_done() {
-    const OPEN: Win32Code = Win32Code::ERROR_TIMEOUT;
+async fn change_is_refused_only_if_certainly_not_executed() {
+    const UNKNOWN: Win32Code = Win32Code::ERROR_TIMEOUT;
     const NO_QUORUM: Win32Code = Win32Code::ERROR_CLUSTER_NO_QUORUM;
     const NOT_FOUND: Win32Code = Win32Code::ERROR_GROUP_NOT_FOUND;
     let directory = tempfile::tempdir().expect("a directory");
-    for (breaks, answer, told) in [
+    for (failures, response, expected) in [
         (0, NO_QUORUM, NO_QUORUM),
-        (1, NO_QUORUM, OPEN),
+        (1, NO_QUORUM, UNKNOWN),
         (1, NOT_FOUND, NOT_FOUND),
-        (0, OPEN, OPEN),
-        (usize::MAX, NOT_FOUND, OPEN),
+        (0, UNKNOWN, UNKNOWN),
+        (usize::MAX, NOT_FOUND, UNKNOWN),
     ] {
-        let facts = Arc::new(Facts::default());
-        let service = Service::start(&directory.path().join("socket"), &facts);
+        let state = Arc::new(FakeState::default());
+        let service = FakeService::start(&directory.path().join("socket"), &state);
         let client = service.client().await.with_request_timeout(Duration::from_secs(2));
-        *facts.failures.lock().expect("unharmed") = breaks;
-        *facts.answer.lock().expect("unharmed") = Err(Refusal::new(answer, "no"));
+        *state.failures.lock().expect("unharmed") = failures;
+        *state.response.lock().expect("unharmed") = Err(Refusal::new(response, "no"));
         let refusal = client.offline_group("Web").await.expect_err("refused");
-        assert_eq!((refusal.code, client.may_have_changed()), (told, told == OPEN), "{breaks} {answer:?}: {refusal}");
-        let ids = facts.request_ids();
+        assert_eq!(
+            (refusal.code, client.may_have_changed()),
+            (expected, expected == UNKNOWN),
+            "{failures} {response:?}: {refusal}"
+        );
+        let ids = state.request_ids();
         assert!(ids.iter().all(|id| *id == ids[0]));
-        if told == OPEN {
+        if expected == UNKNOWN {
             assert!(ids.len() > 1, "it is asked again for as long as there is time");
             assert_eq!(refusal.next, "quorate group show Web");
         }
@@ -158,9 +162,9 @@ async fn a_change_is_refused_only_when_it_was_certainly_not_done() {
 }
 
 #[tokio::test]
-async fn what_no_service_has_taken_was_certainly_not_done() {
+async fn undelivered_change_is_reported_as_not_executed() {
     let directory = tempfile::tempdir().expect("a directory");
-    let service = Service::start(&directory.path().join("socket"), &Arc::default());
+    let service = FakeService::start(&directory.path().join("socket"), &Arc::default());
     let client = service.client().await.with_request_timeout(Duration::from_secs(2));
     let unreachable = Refusal::new(Win32Code::RPC_S_SERVER_UNAVAILABLE, "gone");
     assert_eq!(client.in_view_of_changes(unreachable.clone()), unreachable);
@@ -176,37 +180,37 @@ async fn what_no_service_has_taken_was_certainly_not_done() {
 }
 
 #[tokio::test]
-async fn a_message_that_is_too_large_is_refused() {
+async fn oversized_command_is_refused() {
     let directory = tempfile::tempdir().expect("a directory");
-    let facts = Arc::new(Facts::default());
-    let service = Service::start(&directory.path().join("socket"), &facts);
+    let state = Arc::new(FakeState::default());
+    let service = FakeService::start(&directory.path().join("socket"), &state);
     let client = service.client().await;
     let value = Value::Binary(Bytes::from(vec![0; proto::MESSAGE_BYTES_MAX + 1]));
     let refusal = client.set_value("Cluster", "x", value).await.expect_err("refused");
     assert_eq!(refusal.code, Win32Code::ERROR_INVALID_PARAMETER);
-    assert!(facts.request_ids().is_empty());
+    assert!(state.request_ids().is_empty());
 }
 
 #[tokio::test]
-async fn a_list_that_is_cut_off_is_asked_for_again_and_a_part_of_it_is_no_answer() {
+async fn truncated_list_is_retried() {
     let directory = tempfile::tempdir().expect("a directory");
-    let facts = Arc::new(Facts::default());
-    let service = Service::start(&directory.path().join("socket"), &facts);
+    let state = Arc::new(FakeState::default());
+    let service = FakeService::start(&directory.path().join("socket"), &state);
     let client = service.client().await;
-    let piece = |names: &[&str], more| {
+    let chunk = |names: &[&str], more| {
         let resources = names.iter().map(|name| ResourceView { name: (*name).into(), ..ResourceView::default() });
         let result = Some(Answer::Resources(ResourceViews { resources: resources.collect() }));
         QueryReply { result, applied_index: 1, more }
     };
-    let cut = vec![piece(&["a"], true), piece(&["b"], true)];
-    let whole = vec![piece(&["a", "b"], true), piece(&["c"], false)];
-    facts.pieces.lock().expect("unharmed").extend([cut, Vec::new(), whole]);
+    let cut = vec![chunk(&["a"], true), chunk(&["b"], true)];
+    let whole = vec![chunk(&["a", "b"], true), chunk(&["c"], false)];
+    state.chunks.lock().expect("unharmed").extend([cut, Vec::new(), whole]);
     let listed = client.resources().await.expect("whole");
     assert_eq!(listed.iter().map(|view| &*view.name).collect::<Vec<_>>(), ["a", "b", "c"]);
-    assert_eq!(facts.pieces.lock().expect("unharmed").len(), 0);
+    assert_eq!(state.chunks.lock().expect("unharmed").len(), 0);
 
     let refusal = Refusal::new(Win32Code::ERROR_CLUSTER_NO_QUORUM, "no");
     let refused = QueryReply { result: Some(Answer::Refusal((&refusal).into())), ..QueryReply::default() };
-    facts.pieces.lock().expect("unharmed").push_back(vec![refused]);
+    state.chunks.lock().expect("unharmed").push_back(vec![refused]);
     assert_eq!(client.resources().await, Err(refusal));
 }

@@ -1,5 +1,5 @@
 //! The client against a service that says what it is told to, over real sockets, and that can be killed.
 
 mod calls;
-mod canned;
+mod fake_service;
 mod waiting;

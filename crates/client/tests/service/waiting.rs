@@ -1,6 +1,6 @@
 //! Waiting and watching.
 
-use crate::canned::{DEADLINE, Facts, Service};
+use crate::fake_service::{DEADLINE, FakeService, FakeState};
 use model::Win32Code;
 use quorate_client::{GroupView, Notification, object_type};
 use std::sync::Arc;
@@ -15,36 +15,36 @@ fn notification(group: &str) -> Notification {
 }
 
 #[tokio::test]
-async fn a_state_is_waited_for_without_asking_all_the_time() {
+async fn wait_ignores_unrelated_notifications() {
     let directory = tempfile::tempdir().expect("a directory");
-    let facts = Arc::new(Facts::default());
-    *facts.group.lock().expect("unharmed") = group("Pending");
-    let service = Service::start(&directory.path().join("socket"), &facts);
+    let state = Arc::new(FakeState::default());
+    *state.group.lock().expect("unharmed") = group("Pending");
+    let service = FakeService::start(&directory.path().join("socket"), &state);
     let client = service.client().await;
     let waiting =
         tokio::spawn(async move { client.wait_for_group("Web", |group| group.state == "Online", DEADLINE).await });
-    let begin = Instant::now();
-    while *facts.queries.lock().expect("unharmed") == 0 {
-        assert!(begin.elapsed() < DEADLINE, "nothing was asked");
+    let started_at = Instant::now();
+    while *state.queries.lock().expect("unharmed") == 0 {
+        assert!(started_at.elapsed() < DEADLINE, "nothing was asked");
         tokio::task::yield_now().await;
     }
     for _ in 0..1_000 {
-        facts.notifications.send_modify(|all| all.push(notification("another")));
+        state.notifications.send_modify(|all| all.push(notification("another")));
         tokio::task::yield_now().await;
     }
-    *facts.group.lock().expect("unharmed") = group("Online");
-    facts.notifications.send_modify(|all| all.push(notification("1")));
+    *state.group.lock().expect("unharmed") = group("Online");
+    state.notifications.send_modify(|all| all.push(notification("1")));
     assert_eq!(waiting.await.expect("no panic"), Ok(group("Online")));
-    let (queries, seconds) = (*facts.queries.lock().expect("unharmed"), begin.elapsed().as_secs() as usize);
+    let (queries, seconds) = (*state.queries.lock().expect("unharmed"), started_at.elapsed().as_secs() as usize);
     assert!(queries <= 3 + seconds, "{queries} queries in {seconds} s");
 }
 
 #[tokio::test]
-async fn waiting_ends() {
+async fn wait_fails_on_timeout_or_unknown_group() {
     let directory = tempfile::tempdir().expect("a directory");
-    let facts = Arc::new(Facts::default());
-    *facts.group.lock().expect("unharmed") = group("Pending");
-    let service = Service::start(&directory.path().join("socket"), &facts);
+    let state = Arc::new(FakeState::default());
+    *state.group.lock().expect("unharmed") = group("Pending");
+    let service = FakeService::start(&directory.path().join("socket"), &state);
     let client = service.client().await;
     let short = Duration::from_millis(50);
     let code = |result: Result<GroupView, model::Refusal>| result.expect_err("refused").code;
@@ -54,48 +54,48 @@ async fn waiting_ends() {
 }
 
 #[tokio::test]
-async fn waiting_survives_the_death_of_the_service() {
+async fn wait_survives_service_restart() {
     let directory = tempfile::tempdir().expect("a directory");
     let path = directory.path().join("socket");
-    let facts = Arc::new(Facts::default());
-    *facts.group.lock().expect("unharmed") = group("Pending");
-    let service = Service::start(&path, &facts);
+    let state = Arc::new(FakeState::default());
+    *state.group.lock().expect("unharmed") = group("Pending");
+    let service = FakeService::start(&path, &state);
     let client = service.client().await;
     let waiting =
         tokio::spawn(async move { client.wait_for_group("Web", |group| group.state == "Online", DEADLINE).await });
     tokio::task::yield_now().await;
     drop(service);
-    *facts.group.lock().expect("unharmed") = group("Online");
-    let _service = Service::start(&path, &facts);
+    *state.group.lock().expect("unharmed") = group("Online");
+    let _service = FakeService::start(&path, &state);
     assert_eq!(waiting.await.expect("no panic"), Ok(group("Online")));
 }
 
 #[tokio::test]
-async fn no_event_is_missed_or_told_twice() {
+async fn event_watch_resumes_without_gaps_or_duplicates() {
     let directory = tempfile::tempdir().expect("a directory");
     let path = directory.path().join("socket");
-    let facts = Arc::new(Facts::default());
-    (1..=3).for_each(|sequence| facts.event(sequence));
-    let service = Service::start(&path, &facts);
+    let state = Arc::new(FakeState::default());
+    (1..=3).for_each(|sequence| state.push_event(sequence));
+    let service = FakeService::start(&path, &state);
     let client = service.client().await;
     let mut events = client.watch_events(1).await.expect("watched");
     assert_eq!(events.next().await.expect("told").sequence, 2);
     assert_eq!(events.next().await.expect("told").sequence, 3);
     drop(service);
-    facts.event(4);
-    let _service = Service::start(&path, &facts);
+    state.push_event(4);
+    let _service = FakeService::start(&path, &state);
     assert_eq!(events.next().await.expect("told").sequence, 4);
-    facts.event(5);
+    state.push_event(5);
     assert_eq!(events.next().await.expect("told").sequence, 5);
 }
 
 #[tokio::test]
-async fn a_lost_watch_says_so() {
+async fn watch_reports_lost_connection() {
     let directory = tempfile::tempdir().expect("a directory");
-    let facts = Arc::new(Facts::default());
-    let service = Service::start(&directory.path().join("socket"), &facts);
+    let state = Arc::new(FakeState::default());
+    let service = FakeService::start(&directory.path().join("socket"), &state);
     let mut watch = service.client().await.watch(&[]).await.expect("watched");
-    facts.notifications.send_modify(|all| all.push(notification("1")));
+    state.notifications.send_modify(|all| all.push(notification("1")));
     assert_eq!(watch.next().await, Ok(notification("1")));
     drop(service);
     assert_eq!(watch.next().await.expect_err("lost").code, Win32Code::RPC_S_SERVER_UNAVAILABLE);

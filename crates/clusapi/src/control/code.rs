@@ -1,65 +1,65 @@
 //! The table of control codes: one row for each code of WSFC, in a file for each kind of object.
 
-use super::call::{Call, Given};
+use super::call::{Call, Output};
 use super::{affinity_rule, cluster, group, group_set, net_interface, network, node, resource, resource_type};
-use crate::boundary::Answer;
+use crate::boundary::Win32Result;
 
 /// One control code of one kind of object.
 pub struct Code {
     /// WSFC's, without `CLUSCTL_`.
     pub name: &'static str,
     pub value: u32,
-    pub answer: Answering,
+    pub support: Support,
 }
 
-pub enum Answering {
-    By(fn(&Call<'_>) -> Answer<Given>),
+pub enum Support {
+    Handler(fn(&Call<'_>) -> Win32Result<Output>),
     /// ERROR_INVALID_FUNCTION, for this reason.
-    Not(&'static str),
+    Unsupported(&'static str),
 }
 
 /// A code that is answered.
-pub const fn code(name: &'static str, value: u32, answer: fn(&Call<'_>) -> Answer<Given>) -> Code {
-    Code { name, value, answer: Answering::By(answer) }
+pub const fn code(name: &'static str, value: u32, handler: fn(&Call<'_>) -> Win32Result<Output>) -> Code {
+    Code { name, value, support: Support::Handler(handler) }
 }
 
 /// A code that nothing here can answer.
-pub const fn absent(name: &'static str, value: u32, why: &'static str) -> Code {
-    Code { name, value, answer: Answering::Not(why) }
+pub const fn unsupported(name: &'static str, value: u32, reason: &'static str) -> Code {
+    Code { name, value, support: Support::Unsupported(reason) }
 }
 
 /// The codes of one kind of object.
 pub struct Codes {
     /// As a title.
-    pub of: &'static str,
+    pub title: &'static str,
     /// The highest byte of its codes.
-    pub number: u32,
+    pub object_type: u32,
     pub codes: &'static [Code],
 }
 
 /// All of them, in the order of the highest byte.
 pub const CODES: &[Codes] = &[
-    Codes { of: "Resource", number: 1, codes: resource::CODES },
-    Codes { of: "Resource type", number: 2, codes: resource_type::CODES },
-    Codes { of: "Group", number: 3, codes: group::CODES },
-    Codes { of: "Node", number: 4, codes: node::CODES },
-    Codes { of: "Network", number: 5, codes: network::CODES },
-    Codes { of: "Network interface", number: 6, codes: net_interface::CODES },
-    Codes { of: "Cluster", number: 7, codes: cluster::CODES },
-    Codes { of: "Group set", number: 8, codes: group_set::CODES },
-    Codes { of: "Affinity rule", number: 9, codes: affinity_rule::CODES },
+    Codes { title: "Resource", object_type: 1, codes: resource::CODES },
+    Codes { title: "Resource type", object_type: 2, codes: resource_type::CODES },
+    Codes { title: "Group", object_type: 3, codes: group::CODES },
+    Codes { title: "Node", object_type: 4, codes: node::CODES },
+    Codes { title: "Network", object_type: 5, codes: network::CODES },
+    Codes { title: "Network interface", object_type: 6, codes: net_interface::CODES },
+    Codes { title: "Cluster", object_type: 7, codes: cluster::CODES },
+    Codes { title: "Group set", object_type: 8, codes: group_set::CODES },
+    Codes { title: "Affinity rule", object_type: 9, codes: affinity_rule::CODES },
 ];
 
 impl Code {
     /// Whether a handle has to have full access: the code changes something. What does so without the bits that say it, WSFC
     /// asks full access for as well, or is asked it for here ([`super::cluster`]).
-    pub fn needs_all(&self) -> bool {
-        self.value & (MODIFY | WRITE) != 0 || CHANGES_WITHOUT_SAYING_SO.contains(&self.value)
+    pub fn needs_full_access(&self) -> bool {
+        self.value & (MODIFY | WRITE) != 0 || UNMARKED_WRITES.contains(&self.value)
     }
 
     /// Whether a buffer without room asks for the size, with success.
-    pub fn tells_size(&self) -> bool {
-        TELL_SIZE.contains(&(self.value & FUNCTION))
+    pub fn allows_size_query(&self) -> bool {
+        SIZE_QUERY_CODES.contains(&(self.value & FUNCTION_MASK))
     }
 }
 
@@ -68,8 +68,8 @@ const MODIFY: u32 = 1 << 22;
 /// Of the bits 0 and 1, access.
 const WRITE: u32 = 2;
 /// What is asked, whatever kind of object it is asked of.
-const FUNCTION: u32 = 0x00FF_FFFF;
+const FUNCTION_MASK: u32 = 0x00FF_FFFF;
 /// GET_CHARACTERISTICS, GET_FLAGS, GET_CLASS_INFO.
-const TELL_SIZE: &[u32] = &[0x05, 0x09, 0x0D];
+const SIZE_QUERY_CODES: &[u32] = &[0x05, 0x09, 0x0D];
 /// CLUSTER_SHUTDOWN.
-const CHANGES_WITHOUT_SAYING_SO: &[u32] = &[0x0700_004D];
+const UNMARKED_WRITES: &[u32] = &[0x0700_004D];

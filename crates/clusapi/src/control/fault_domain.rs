@@ -1,7 +1,7 @@
 //! Which nodes are in a fault domain.
 
-use super::call::{Call, Given};
-use crate::boundary::Answer;
+use super::call::{Call, Output};
+use crate::boundary::Win32Result;
 use client::FaultDomainView;
 
 /// What the kind of a node is called among fault domains.
@@ -9,24 +9,24 @@ const NODE: &str = "Node";
 
 /// The input is the name of the fault domain, and the answer the names of the nodes in it, at whatever depth. Refused with
 /// ERROR_FILE_NOT_FOUND when there is none of this name.
-pub fn nodes(call: &Call<'_>) -> Answer<Given> {
+pub fn nodes(call: &Call<'_>) -> Win32Result<Output> {
     let name = call.text()?;
-    let first = call.ask(async |client| client.fault_domain(&name).await)?;
-    let all = call.ask(async |client| client.fault_domains().await)?;
-    Ok(Given::texts(nodes_in(first, &all)))
+    let root = call.query(async |client| client.fault_domain(&name).await)?;
+    let all = call.query(async |client| client.fault_domains().await)?;
+    Ok(Output::texts(nodes_in(root, &all)))
 }
 
-fn nodes_in(first: FaultDomainView, all: &[FaultDomainView]) -> Vec<String> {
-    if first.kind == NODE {
-        return vec![first.name];
+fn nodes_in(root: FaultDomainView, all: &[FaultDomainView]) -> Vec<String> {
+    if root.kind == NODE {
+        return vec![root.name];
     }
     let mut nodes = Vec::new();
     // No fault domain is in two others.
-    let mut left = vec![&first];
-    while let Some(domain) = left.pop() {
+    let mut pending = vec![&root];
+    while let Some(domain) = pending.pop() {
         for child in &domain.children {
             match all.iter().find(|known| known.name == *child && known.kind != NODE) {
-                Some(domain) => left.push(domain),
+                Some(domain) => pending.push(domain),
                 None => nodes.push(child.clone()),
             }
         }

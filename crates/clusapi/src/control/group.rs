@@ -1,10 +1,10 @@
 //! Control codes of groups.
 
-use super::call::{Call, Given};
-use super::code::{Code, absent, code};
-use super::{about, properties, why};
-use crate::boundary::{Answer, Fail};
-use crate::property;
+use super::call::{Call, Output};
+use super::code::{Code, code, unsupported};
+use super::{object_info, properties, reasons};
+use crate::boundary::{Fail, Win32Result};
+use crate::properties::encoding;
 use crate::sys::{CLUSCTL_GROUP_GET_LAST_MOVE_TIME_OUTPUT, GROUP_FAILURE_INFO_VERSION_1, SYSTEMTIME};
 use client::{GroupView, Object, PropertyScope};
 use jiff::Timestamp;
@@ -14,12 +14,12 @@ use model::Win32Code;
 
 /// In the order of the reference.
 pub const CODES: &[Code] = &[
-    code("GROUP_UNKNOWN", 0x0300_0000, about::nothing),
-    code("GROUP_GET_CHARACTERISTICS", 0x0300_0005, about::characteristics),
-    code("GROUP_GET_FLAGS", 0x0300_0009, about::flags),
+    code("GROUP_UNKNOWN", 0x0300_0000, object_info::no_op),
+    code("GROUP_GET_CHARACTERISTICS", 0x0300_0005, object_info::characteristics),
+    code("GROUP_GET_FLAGS", 0x0300_0009, object_info::flags),
     code("GROUP_GET_FAILURE_INFO", 0x0300_0019, failure_info),
-    code("GROUP_GET_NAME", 0x0300_0029, about::name),
-    code("GROUP_GET_ID", 0x0300_0039, about::id),
+    code("GROUP_GET_NAME", 0x0300_0029, object_info::name),
+    code("GROUP_GET_ID", 0x0300_0039, object_info::id),
     code("GROUP_ENUM_COMMON_PROPERTIES", 0x0300_0051, properties::enum_common),
     code("GROUP_GET_RO_COMMON_PROPERTIES", 0x0300_0055, properties::read_only_common),
     code("GROUP_GET_COMMON_PROPERTIES", 0x0300_0059, properties::common),
@@ -30,7 +30,7 @@ pub const CODES: &[Code] = &[
     code("GROUP_GET_PRIVATE_PROPERTIES", 0x0300_0081, properties::private),
     code("GROUP_VALIDATE_PRIVATE_PROPERTIES", 0x0300_0089, properties::validate_private),
     code("GROUP_GET_PRIVATE_PROPERTY_FMTS", 0x0300_008D, properties::private_formats),
-    absent("GROUP_QUERY_DELETE", 0x0300_01B9, why::RESERVED),
+    unsupported("GROUP_QUERY_DELETE", 0x0300_01B9, reasons::RESERVED),
     code("GROUP_GET_LAST_MOVE_TIME", 0x0300_02D9, last_move_time),
     code("GROUP_CHECK_FOR_STABLE_ONLINE_OR_TERMINAL_FAILED", 0x0300_228D, stable_or_failed),
     code("GROUP_GET_STATE_CHANGE_TIME", 0x0300_2D5D, state_change_time),
@@ -42,28 +42,28 @@ pub const CODES: &[Code] = &[
     code("GROUP_GET_PROVIDER_GROUPSETS", 0x0800_2D81, provider_sets),
 ];
 
-fn view(call: &Call<'_>) -> Answer<GroupView> {
-    call.ask(async |client| client.group(call.name()).await)
+fn view(call: &Call<'_>) -> Win32Result<GroupView> {
+    call.query(async |client| client.group(call.name()).await)
 }
 
 /// GROUP_FAILURE_INFO_BUFFER: its version, how often the group may still fail over, and in how many milliseconds an earlier failover
 /// counts no longer (WSFC does not say in what it counts).
-fn failure_info(call: &Call<'_>) -> Answer<Given> {
+fn failure_info(call: &Call<'_>) -> Win32Result<Output> {
     let left = view(call)?.failovers_left.unwrap_or_default();
     let period_ms = u32::try_from(left.period_ms).unwrap_or(u32::MAX);
-    Ok(Given::numbers(&[GROUP_FAILURE_INFO_VERSION_1, left.attempts, period_ms]))
+    Ok(Output::numbers(&[GROUP_FAILURE_INFO_VERSION_1, left.attempts, period_ms]))
 }
 
 /// When the group came to its owner: in cluster time, where WSFC has the milliseconds since the node's start, and by the time of
 /// day; and its owner. Zeros for a group that has always been where it is.
-fn last_move_time(call: &Call<'_>) -> Answer<Given> {
+fn last_move_time(call: &Call<'_>) -> Win32Result<Output> {
     let view = view(call)?;
     let moved = CLUSCTL_GROUP_GET_LAST_MOVE_TIME_OUTPUT {
         GetTickCount64: view.last_move_cluster_time_ms.unwrap_or_default(),
         GetSystemTime: view.last_move_ms.map(system_time).unwrap_or_default(),
         NodeId: view.owner_id,
     };
-    Ok(Given::Bytes(last_move_bytes(&moved)))
+    Ok(Output::Bytes(last_move_bytes(&moved)))
 }
 
 fn last_move_bytes(moved: &CLUSCTL_GROUP_GET_LAST_MOVE_TIME_OUTPUT) -> Vec<u8> {
@@ -95,7 +95,7 @@ fn system_time(wall_ms: u64) -> SYSTEMTIME {
 /// 0 for a group that is Online or PartialOnline, ERROR_IO_PENDING for one that is on its way or whose failed resource is going to be
 /// started again, the code of a failed start for one that stays Failed; ERROR_GROUP_NOT_ONLINE for one that is Offline, of which the
 /// original does not say what it is answered.
-fn stable_or_failed(call: &Call<'_>) -> Answer<Given> {
+fn stable_or_failed(call: &Call<'_>) -> Win32Result<Output> {
     let view = view(call)?;
     let code = match view.state() {
         GroupState::Failed if !view.recovering => Win32Code::ERROR_RESMON_ONLINE_FAILED.number(),
@@ -103,33 +103,33 @@ fn stable_or_failed(call: &Call<'_>) -> Answer<Given> {
         GroupState::Offline => Win32Code::ERROR_GROUP_NOT_ONLINE.number(),
         _ => Win32Code::ERROR_IO_PENDING.number(),
     };
-    Ok(Given::number(code))
+    Ok(Output::number(code))
 }
 
-fn state_change_time(call: &Call<'_>) -> Answer<Given> {
-    view(call).map(|view| Given::file_time(view.state_changed_ms))
+fn state_change_time(call: &Call<'_>) -> Win32Result<Output> {
+    view(call).map(|view| Output::file_time(view.state_changed_ms))
 }
 
 /// A list of CCFEpoch and CCFEpochHigh, and of nothing else.
-fn set_ccf_epoch(call: &Call<'_>) -> Answer<Given> {
-    const WANTED: [&str; 2] = ["CCFEpoch", "CCFEpochHigh"];
-    let changes = property::changes(call.input)?;
-    let is_there = |name: &&str| changes.iter().any(|change| change.name.eq_ignore_ascii_case(name));
-    if changes.len() != WANTED.len() || !WANTED.iter().all(is_there) {
+fn set_ccf_epoch(call: &Call<'_>) -> Win32Result<Output> {
+    const REQUIRED: [&str; 2] = ["CCFEpoch", "CCFEpochHigh"];
+    let changes = encoding::parse_changes(call.input)?;
+    let is_present = |name: &&str| changes.iter().any(|change| change.name.eq_ignore_ascii_case(name));
+    if changes.len() != REQUIRED.len() || !REQUIRED.iter().all(is_present) {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
     }
     let group = Object::Group(call.name());
-    call.change(async |client| client.set_properties(group, PropertyScope::Common, changes).await).map(Given::Nothing)
+    call.change(async |client| client.set_properties(group, PropertyScope::Common, changes).await).map(Output::Empty)
 }
 
 /// The groups after which it starts.
-fn provider_groups(call: &Call<'_>) -> Answer<Given> {
-    view(call).map(|view| Given::texts(view.depends_on))
+fn provider_groups(call: &Call<'_>) -> Win32Result<Output> {
+    view(call).map(|view| Output::texts(view.depends_on))
 }
 
 /// The group set after which it starts.
-fn provider_sets(call: &Call<'_>) -> Answer<Given> {
-    view(call).map(|view| Given::texts(Some(view.depends_on_set).filter(|set| !set.is_empty())))
+fn provider_sets(call: &Call<'_>) -> Win32Result<Output> {
+    view(call).map(|view| Output::texts(Some(view.depends_on_set).filter(|set| !set.is_empty())))
 }
 
 #[cfg(test)]
@@ -137,7 +137,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn dates_are_those_of_the_calendar() {
+    fn system_time_matches_calendar() {
         let SYSTEMTIME { wYear, wMonth, wDayOfWeek, wDay, wHour, wMinute, wSecond, wMilliseconds } =
             system_time(20_786 * 86_400_000 + 3_723_004);
         assert_eq!((wYear, wMonth, wDayOfWeek, wDay), (2026, 11, 0, 29));
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn the_answer_about_moves_has_the_layout_of_the_original() {
+    fn last_move_output_has_wsfc_layout() {
         let moved = CLUSCTL_GROUP_GET_LAST_MOVE_TIME_OUTPUT {
             GetTickCount64: 1,
             GetSystemTime: SYSTEMTIME { wYear: 2, ..SYSTEMTIME::default() },

@@ -1,14 +1,14 @@
 //! Control codes of group sets.
 
-use super::call::{Call, Given};
+use super::call::{Call, Output};
 use super::code::{Code, code};
-use super::{about, properties};
-use crate::boundary::Answer;
+use super::{object_info, properties};
+use crate::boundary::Win32Result;
 use client::GroupSetView;
 
 /// In the order of the reference.
 pub const CODES: &[Code] = &[
-    code("GROUPSET_GET_ID", 0x0800_0039, about::id),
+    code("GROUPSET_GET_ID", 0x0800_0039, object_info::id),
     code("GROUPSET_GET_RO_COMMON_PROPERTIES", 0x0800_0055, properties::read_only_common),
     code("GROUPSET_GET_COMMON_PROPERTIES", 0x0800_0059, properties::common),
     code("GROUPSET_GET_GROUPS", 0x0800_2D71, groups),
@@ -17,20 +17,20 @@ pub const CODES: &[Code] = &[
     code("GROUPSET_SET_COMMON_PROPERTIES", 0x0840_005E, properties::set_common),
 ];
 
-fn view(call: &Call<'_>) -> Answer<GroupSetView> {
-    call.ask(async |client| client.group_set(call.name()).await)
+fn view(call: &Call<'_>) -> Win32Result<GroupSetView> {
+    call.query(async |client| client.group_set(call.name()).await)
 }
 
-fn groups(call: &Call<'_>) -> Answer<Given> {
-    view(call).map(|view| Given::texts(view.groups))
+fn groups(call: &Call<'_>) -> Win32Result<Output> {
+    view(call).map(|view| Output::texts(view.groups))
 }
 
 /// None: a set starts after other sets only.
-fn provider_groups(call: &Call<'_>) -> Answer<Given> {
-    view(call).map(|_| Given::texts::<&str>([]))
+fn provider_groups(call: &Call<'_>) -> Win32Result<Output> {
+    view(call).map(|_| Output::texts::<&str>([]))
 }
 
 /// The sets after which its groups start.
-fn provider_sets(call: &Call<'_>) -> Answer<Given> {
-    view(call).map(|view| Given::texts(view.depends_on))
+fn provider_sets(call: &Call<'_>) -> Win32Result<Output> {
+    view(call).map(|view| Output::texts(view.depends_on))
 }

@@ -2,7 +2,7 @@
 //! is offline. ERROR_INVALID_FUNCTION is its word for "not mine", and then the code is carried out as for any other resource or type.
 
 use super::call::{Buffers, Target};
-use crate::boundary::{Answer, Fail};
+use crate::boundary::{Fail, Win32Result};
 use client::{ControlResourceRequest, Object, Reply};
 use model::Win32Code;
 use std::collections::BTreeSet;
@@ -30,11 +30,16 @@ fn request(target: &Target<'_>, host: Option<&str>) -> Option<ControlResourceReq
 }
 
 /// `None`: no library has answered. A caller that may only read does not reach one, because the effect of a code there is not known.
-pub fn ask(target: &Target<'_>, host: Option<&str>, code: u32, buffers: &Buffers<'_>) -> Answer<Option<Reply>> {
-    let Some(request) = request(target, host).filter(|_| target.access.need_all().is_ok()) else { return Ok(None) };
-    let (input, room) = (buffers.input().to_vec().into(), buffers.room());
-    let request = ControlResourceRequest { code, input, room, ..request };
-    let reply = match target.cluster.ask(async |client| client.control_resource(request.clone()).await) {
+pub fn forward(
+    target: &Target<'_>,
+    host: Option<&str>,
+    code: u32,
+    buffers: &Buffers<'_>,
+) -> Win32Result<Option<Reply>> {
+    let Some(request) = request(target, host).filter(|_| target.access.require_full().is_ok()) else { return Ok(None) };
+    let (input, capacity) = (buffers.input().to_vec().into(), buffers.capacity());
+    let request = ControlResourceRequest { code, input, room: capacity, ..request };
+    let reply = match target.cluster.query(async |client| client.control_resource(request.clone()).await) {
         Ok(reply) => reply,
         // It may have been asked.
         Err(Fail(code @ (Win32Code::ERROR_TIMEOUT | Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE))) => {
@@ -50,8 +55,8 @@ pub fn ask(target: &Target<'_>, host: Option<&str>, code: u32, buffers: &Buffers
         Win32Code::ERROR_INVALID_FUNCTION => Ok(None),
         code => {
             // It may have changed properties.
-            target.cluster.changed();
-            buffers.pass_on(code, &reply.output, reply.size).map(Some)
+            target.cluster.mark_changed();
+            buffers.write_library_response(code, &reply.output, reply.size).map(Some)
         }
     }
 }

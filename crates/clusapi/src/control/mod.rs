@@ -7,7 +7,6 @@
 pub mod call;
 pub mod code;
 
-mod about;
 mod affinity_rule;
 mod checkpoint;
 mod cluster;
@@ -18,31 +17,32 @@ mod library;
 mod net_interface;
 mod network;
 mod node;
+mod object_info;
 mod properties;
+mod reasons;
 mod resource;
 mod resource_type;
 mod volume;
-mod why;
 
-use crate::boundary::{Answer, Fail};
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::{handle, marshal};
 use crate::session::{Cluster, Group, GroupSet, NetInterface, Network, Node, ObjectHandle, Resource};
 use crate::sys::*;
-use crate::{handle, text};
-use call::{Buffers, Passed, Target};
+use call::{Buffers, RawBuffers, Target};
 use client::{Object, Reply};
 use code::{CODES, Codes};
 use model::Win32Code;
 
 /// Codes of resources, and so on.
-const OF_RESOURCE: &Codes = &CODES[0];
-const OF_RESOURCE_TYPE: &Codes = &CODES[1];
-const OF_GROUP: &Codes = &CODES[2];
-const OF_NODE: &Codes = &CODES[3];
-const OF_NETWORK: &Codes = &CODES[4];
-const OF_NETINTERFACE: &Codes = &CODES[5];
-const OF_CLUSTER: &Codes = &CODES[6];
-const OF_GROUP_SET: &Codes = &CODES[7];
-const OF_AFFINITY_RULE: &Codes = &CODES[8];
+const RESOURCE_CODES: &Codes = &CODES[0];
+const RESOURCE_TYPE_CODES: &Codes = &CODES[1];
+const GROUP_CODES: &Codes = &CODES[2];
+const NODE_CODES: &Codes = &CODES[3];
+const NETWORK_CODES: &Codes = &CODES[4];
+const NETINTERFACE_CODES: &Codes = &CODES[5];
+const CLUSTER_CODES: &Codes = &CODES[6];
+const GROUP_SET_CODES: &Codes = &CODES[7];
+const AFFINITY_RULE_CODES: &Codes = &CODES[8];
 
 exported! {
     fn ClusterControl | ClusterControlEx(
@@ -56,7 +56,7 @@ exported! {
         lpbytesreturned: *mut u32,
     ) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
-        let target = Target { cluster: &cluster, access: cluster.access, object: Object::Cluster, codes: OF_CLUSTER };
+        let target = Target { cluster: &cluster, access: cluster.access, object: Object::Cluster, codes: CLUSTER_CODES };
         let buffers = Buffers::new((lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned))?;
         target.control(hhostnode, dwcontrolcode, buffers)
     }
@@ -71,8 +71,8 @@ exported! {
         noutbuffersize: u32,
         lpbytesreturned: *mut u32,
     ) -> code u32 {
-        let passed = (lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned);
-        of_opened::<Node>(hnode, hhostnode, dwcontrolcode, passed)
+        let raw = (lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned);
+        control_object::<Node>(hnode, hhostnode, dwcontrolcode, raw)
     }
 
     fn ClusterGroupControl | ClusterGroupControlEx(
@@ -85,8 +85,8 @@ exported! {
         noutbuffersize: u32,
         lpbytesreturned: *mut u32,
     ) -> code u32 {
-        let passed = (lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned);
-        of_opened::<Group>(hgroup, hhostnode, dwcontrolcode, passed)
+        let raw = (lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned);
+        control_object::<Group>(hgroup, hhostnode, dwcontrolcode, raw)
     }
 
     fn ClusterNetworkControl | ClusterNetworkControlEx(
@@ -99,8 +99,8 @@ exported! {
         noutbuffersize: u32,
         lpbytesreturned: *mut u32,
     ) -> code u32 {
-        let passed = (lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned);
-        of_opened::<Network>(hnetwork, hhostnode, dwcontrolcode, passed)
+        let raw = (lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned);
+        control_object::<Network>(hnetwork, hhostnode, dwcontrolcode, raw)
     }
 
     fn ClusterNetInterfaceControl | ClusterNetInterfaceControlEx(
@@ -113,8 +113,8 @@ exported! {
         noutbuffersize: u32,
         lpbytesreturned: *mut u32,
     ) -> code u32 {
-        let passed = (lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned);
-        of_opened::<NetInterface>(hnetinterface, hhostnode, dwcontrolcode, passed)
+        let raw = (lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned);
+        control_object::<NetInterface>(hnetinterface, hhostnode, dwcontrolcode, raw)
     }
 
     fn ClusterGroupSetControl | ClusterGroupSetControlEx(
@@ -127,8 +127,8 @@ exported! {
         cboutbuffersize: u32,
         lpbytesreturned: *mut u32,
     ) -> code u32 {
-        let passed = (lpinbuffer, cbinbuffersize, lpoutbuffer, cboutbuffersize, lpbytesreturned);
-        of_opened::<GroupSet>(hgroupset, hhostnode, dwcontrolcode, passed)
+        let raw = (lpinbuffer, cbinbuffersize, lpoutbuffer, cboutbuffersize, lpbytesreturned);
+        control_object::<GroupSet>(hgroupset, hhostnode, dwcontrolcode, raw)
     }
 
     fn ClusterAffinityRuleControl(
@@ -143,9 +143,9 @@ exported! {
         lpbytesreturned: *mut u32,
     ) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
-        let name = text::read(affinityrulename)?;
+        let name = marshal::read_str(affinityrulename)?;
         let object = Object::AffinityRule(&name);
-        let target = Target { cluster: &cluster, access: cluster.access, object, codes: OF_AFFINITY_RULE };
+        let target = Target { cluster: &cluster, access: cluster.access, object, codes: AFFINITY_RULE_CODES };
         let buffers = Buffers::new((lpinbuffer, cbinbuffersize, lpoutbuffer, cboutbuffersize, lpbytesreturned))?;
         target.control(hhostnode, dwcontrolcode, buffers)
     }
@@ -160,8 +160,8 @@ exported! {
         cboutbuffersize: u32,
         lpbytesreturned: *mut u32,
     ) -> code u32 {
-        let passed = (lpinbuffer, cbinbuffersize, lpoutbuffer, cboutbuffersize, lpbytesreturned);
-        of_opened::<Resource>(hresource, hhostnode, dwcontrolcode, passed)
+        let raw = (lpinbuffer, cbinbuffersize, lpoutbuffer, cboutbuffersize, lpbytesreturned);
+        control_object::<Resource>(hresource, hhostnode, dwcontrolcode, raw)
     }
 
     /// [`ClusterResourceControl`] in the name of the user who calls.
@@ -176,8 +176,8 @@ exported! {
         lpbytesreturned: *mut u32,
     ) -> code u32 {
         check_delegation(&handle::get::<Resource>(hresource)?.cluster)?;
-        let passed = (lpinbuffer, cbinbuffersize, lpoutbuffer, cboutbuffersize, lpbytesreturned);
-        of_opened::<Resource>(hresource, hhostnode, dwcontrolcode, passed)
+        let raw = (lpinbuffer, cbinbuffersize, lpoutbuffer, cboutbuffersize, lpbytesreturned);
+        control_object::<Resource>(hresource, hhostnode, dwcontrolcode, raw)
     }
 
     fn ClusterResourceTypeControl | ClusterResourceTypeControlEx(
@@ -192,9 +192,9 @@ exported! {
         lpbytesreturned: *mut u32,
     ) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
-        let name = text::read(lpszresourcetypename)?;
+        let name = marshal::read_str(lpszresourcetypename)?;
         let object = Object::ResourceType(&name);
-        let target = Target { cluster: &cluster, access: cluster.access, object, codes: OF_RESOURCE_TYPE };
+        let target = Target { cluster: &cluster, access: cluster.access, object, codes: RESOURCE_TYPE_CODES };
         let buffers = Buffers::new((lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned))?;
         target.control(hhostnode, dwcontrolcode, buffers)
     }
@@ -212,10 +212,10 @@ exported! {
         lpbytesreturned: *mut u32,
     ) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
-        let name = text::read(lpszresourcetypename)?;
+        let name = marshal::read_str(lpszresourcetypename)?;
         check_delegation(&cluster)?;
         let object = Object::ResourceType(&name);
-        let target = Target { cluster: &cluster, access: cluster.access, object, codes: OF_RESOURCE_TYPE };
+        let target = Target { cluster: &cluster, access: cluster.access, object, codes: RESOURCE_TYPE_CODES };
         let buffers = Buffers::new((lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned))?;
         target.control(hhostnode, dwcontrolcode, buffers)
     }
@@ -241,30 +241,31 @@ macro_rules! controlled {
 }
 
 controlled! {
-    Node: Node, OF_NODE;
-    Group: Group, OF_GROUP;
-    Network: Network, OF_NETWORK;
-    NetInterface: NetworkInterface, OF_NETINTERFACE;
-    GroupSet: GroupSet, OF_GROUP_SET;
-    Resource: Resource, OF_RESOURCE;
+    Node: Node, NODE_CODES;
+    Group: Group, GROUP_CODES;
+    Network: Network, NETWORK_CODES;
+    NetInterface: NetworkInterface, NETINTERFACE_CODES;
+    GroupSet: GroupSet, GROUP_SET_CODES;
+    Resource: Resource, RESOURCE_CODES;
 }
 
 /// A call to an object that has a handle.
 ///
 /// # Safety
 /// As [`Buffers::new`].
-unsafe fn of_opened<T: Controlled>(handle: isize, host: HNODE, code: u32, passed: Passed) -> Answer<Reply> {
-    let of = handle::get::<T>(handle)?;
-    let of = of.opened();
-    let target = Target { cluster: &of.cluster, access: of.access, object: T::object(&of.id), codes: T::CODES };
+unsafe fn control_object<T: Controlled>(handle: isize, host: HNODE, code: u32, raw: RawBuffers) -> Win32Result<Reply> {
+    let opened = handle::get::<T>(handle)?;
+    let opened = opened.opened();
+    let target =
+        Target { cluster: &opened.cluster, access: opened.access, object: T::object(&opened.id), codes: T::CODES };
     // SAFETY: as above.
-    let buffers = unsafe { Buffers::new(passed) }?;
+    let buffers = unsafe { Buffers::new(raw) }?;
     target.control(host, code, buffers)
 }
 
 /// The service identifies callers by the socket of its own machine; a call from elsewhere cannot be made for another user.
-fn check_delegation(cluster: &Cluster) -> Answer<()> {
-    match cluster.ask(async |client| Ok(client.is_on_this_machine()))? {
+fn check_delegation(cluster: &Cluster) -> Win32Result<()> {
+    match cluster.query(async |client| Ok(client.is_on_this_machine()))? {
         true => Ok(()),
         false => Err(Fail(Win32Code::ERROR_CLUSTER_TOKEN_DELEGATION_NOT_SUPPORTED)),
     }

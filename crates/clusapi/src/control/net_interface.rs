@@ -1,20 +1,20 @@
 //! Control codes of network interfaces.
 
-use super::call::{Call, Given};
+use super::call::{Call, Output};
 use super::code::{Code, code};
-use super::{about, properties};
-use crate::boundary::Answer;
+use super::{object_info, properties};
+use crate::boundary::Win32Result;
 use client::NetworkInterfaceView;
 
 /// In the order of the reference.
 pub const CODES: &[Code] = &[
-    code("NETINTERFACE_UNKNOWN", 0x0600_0000, about::nothing),
-    code("NETINTERFACE_GET_CHARACTERISTICS", 0x0600_0005, about::characteristics),
-    code("NETINTERFACE_GET_FLAGS", 0x0600_0009, about::flags),
-    code("NETINTERFACE_GET_NAME", 0x0600_0029, about::name),
+    code("NETINTERFACE_UNKNOWN", 0x0600_0000, object_info::no_op),
+    code("NETINTERFACE_GET_CHARACTERISTICS", 0x0600_0005, object_info::characteristics),
+    code("NETINTERFACE_GET_FLAGS", 0x0600_0009, object_info::flags),
+    code("NETINTERFACE_GET_NAME", 0x0600_0029, object_info::name),
     code("NETINTERFACE_GET_NODE", 0x0600_0031, node),
     code("NETINTERFACE_GET_NETWORK", 0x0600_0035, network),
-    code("NETINTERFACE_GET_ID", 0x0600_0039, about::id),
+    code("NETINTERFACE_GET_ID", 0x0600_0039, object_info::id),
     code("NETINTERFACE_ENUM_COMMON_PROPERTIES", 0x0600_0051, properties::enum_common),
     code("NETINTERFACE_GET_RO_COMMON_PROPERTIES", 0x0600_0055, properties::read_only_common),
     code("NETINTERFACE_GET_COMMON_PROPERTIES", 0x0600_0059, properties::common),
@@ -29,16 +29,16 @@ pub const CODES: &[Code] = &[
     code("NETINTERFACE_SET_PRIVATE_PROPERTIES", 0x0640_0086, properties::set_private),
 ];
 
-fn view(call: &Call<'_>) -> Answer<NetworkInterfaceView> {
-    call.ask(async |client| client.network_interface(call.name()).await)
+fn view(call: &Call<'_>) -> Win32Result<NetworkInterfaceView> {
+    call.query(async |client| client.network_interface(call.name()).await)
 }
 
 /// The name of the node that has it.
-fn node(call: &Call<'_>) -> Answer<Given> {
-    view(call).map(|view| Given::text(&view.node))
+fn node(call: &Call<'_>) -> Win32Result<Output> {
+    view(call).map(|view| Output::text(&view.node))
 }
 
 /// The name of the network that it is in.
-fn network(call: &Call<'_>) -> Answer<Given> {
-    view(call).map(|view| Given::text(&view.network))
+fn network(call: &Call<'_>) -> Win32Result<Output> {
+    view(call).map(|view| Output::text(&view.network))
 }

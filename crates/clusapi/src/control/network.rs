@@ -1,15 +1,15 @@
 //! Control codes of networks.
 
 use super::code::{Code, code};
-use super::{about, properties};
+use super::{object_info, properties};
 
 /// In the order of the reference.
 pub const CODES: &[Code] = &[
-    code("NETWORK_UNKNOWN", 0x0500_0000, about::nothing),
-    code("NETWORK_GET_CHARACTERISTICS", 0x0500_0005, about::characteristics),
-    code("NETWORK_GET_FLAGS", 0x0500_0009, about::flags),
-    code("NETWORK_GET_NAME", 0x0500_0029, about::name),
-    code("NETWORK_GET_ID", 0x0500_0039, about::id),
+    code("NETWORK_UNKNOWN", 0x0500_0000, object_info::no_op),
+    code("NETWORK_GET_CHARACTERISTICS", 0x0500_0005, object_info::characteristics),
+    code("NETWORK_GET_FLAGS", 0x0500_0009, object_info::flags),
+    code("NETWORK_GET_NAME", 0x0500_0029, object_info::name),
+    code("NETWORK_GET_ID", 0x0500_0039, object_info::id),
     code("NETWORK_ENUM_COMMON_PROPERTIES", 0x0500_0051, properties::enum_common),
     code("NETWORK_GET_RO_COMMON_PROPERTIES", 0x0500_0055, properties::read_only_common),
     code("NETWORK_GET_COMMON_PROPERTIES", 0x0500_0059, properties::common),

@@ -1,16 +1,16 @@
 //! Control codes of nodes.
 
-use super::code::{Code, absent, code};
-use super::{about, properties, why};
+use super::code::{Code, code, unsupported};
+use super::{object_info, properties, reasons};
 
 /// In the order of the reference.
 pub const CODES: &[Code] = &[
-    code("NODE_UNKNOWN", 0x0400_0000, about::nothing),
-    code("NODE_GET_CHARACTERISTICS", 0x0400_0005, about::characteristics),
-    code("NODE_GET_FLAGS", 0x0400_0009, about::flags),
-    code("NODE_GET_NAME", 0x0400_0029, about::name),
-    code("NODE_GET_ID", 0x0400_0039, about::id),
-    absent("NODE_GET_CLUSTER_SERVICE_ACCOUNT_NAME", 0x0400_0041, why::ANSWERS_ONE),
+    code("NODE_UNKNOWN", 0x0400_0000, object_info::no_op),
+    code("NODE_GET_CHARACTERISTICS", 0x0400_0005, object_info::characteristics),
+    code("NODE_GET_FLAGS", 0x0400_0009, object_info::flags),
+    code("NODE_GET_NAME", 0x0400_0029, object_info::name),
+    code("NODE_GET_ID", 0x0400_0039, object_info::id),
+    unsupported("NODE_GET_CLUSTER_SERVICE_ACCOUNT_NAME", 0x0400_0041, reasons::UNSUPPORTED_IN_WSFC),
     code("NODE_ENUM_COMMON_PROPERTIES", 0x0400_0051, properties::enum_common),
     code("NODE_GET_RO_COMMON_PROPERTIES", 0x0400_0055, properties::read_only_common),
     code("NODE_GET_COMMON_PROPERTIES", 0x0400_0059, properties::common),
@@ -21,13 +21,13 @@ pub const CODES: &[Code] = &[
     code("NODE_GET_PRIVATE_PROPERTIES", 0x0400_0081, properties::private),
     code("NODE_VALIDATE_PRIVATE_PROPERTIES", 0x0400_0089, properties::validate_private),
     code("NODE_GET_PRIVATE_PROPERTY_FMTS", 0x0400_008D, properties::private_formats),
-    absent("NODE_GET_STUCK_NODES", 0x0400_02BD, why::NOT_DESCRIBED),
-    absent("NODE_INJECT_GEM_FAULT", 0x0400_02C1, why::NOT_DESCRIBED),
-    absent("NODE_INTRODUCE_GEM_REPAIR_DELAY", 0x0400_02C5, why::NOT_DESCRIBED),
-    absent("NODE_SEND_DUMMY_GEM_MESSAGES", 0x0400_02C9, why::NOT_DESCRIBED),
-    absent("NODE_BLOCK_GEM_SEND_RECV", 0x0400_02CD, why::NOT_DESCRIBED),
-    absent("NODE_GET_GEMID_VECTOR", 0x0400_02D1, why::NOT_DESCRIBED),
-    absent("NODE_GET_CLUSBFLT_PATHS", 0x0400_02FD, why::NOT_DESCRIBED),
+    unsupported("NODE_GET_STUCK_NODES", 0x0400_02BD, reasons::UNDOCUMENTED),
+    unsupported("NODE_INJECT_GEM_FAULT", 0x0400_02C1, reasons::UNDOCUMENTED),
+    unsupported("NODE_INTRODUCE_GEM_REPAIR_DELAY", 0x0400_02C5, reasons::UNDOCUMENTED),
+    unsupported("NODE_SEND_DUMMY_GEM_MESSAGES", 0x0400_02C9, reasons::UNDOCUMENTED),
+    unsupported("NODE_BLOCK_GEM_SEND_RECV", 0x0400_02CD, reasons::UNDOCUMENTED),
+    unsupported("NODE_GET_GEMID_VECTOR", 0x0400_02D1, reasons::UNDOCUMENTED),
+    unsupported("NODE_GET_CLUSBFLT_PATHS", 0x0400_02FD, reasons::UNDOCUMENTED),
     code("NODE_SET_COMMON_PROPERTIES", 0x0440_005E, properties::set_common),
     code("NODE_SET_PRIVATE_PROPERTIES", 0x0440_0086, properties::set_private),
 ];

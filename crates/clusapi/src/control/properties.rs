@@ -1,49 +1,49 @@
 //! The properties of an object as property lists: asked for, set, and checked without being set.
 
-use super::call::{Call, Given};
-use crate::boundary::Answer;
-use crate::property::{self, Asked};
+use super::call::{Call, Output};
+use crate::boundary::Win32Result;
+use crate::properties::encoding::{self, Selection};
 use client::PropertyScope::{self, Common, Private};
 use client::Reply;
 
 macro_rules! answers {
     ($($(#[$doc:meta])* $name:ident: $what:ident($scope:ident $(, $asked:ident)?);)*) => {$(
         $(#[$doc])*
-        pub fn $name(call: &Call<'_>) -> Answer<Given> {
-            $what(call, $scope $(, Asked::$asked)?)
+        pub fn $name(call: &Call<'_>) -> Win32Result<Output> {
+            $what(call, $scope $(, Selection::$asked)?)
         }
     )*};
 }
 
 answers! {
     /// The names of those that can be written.
-    enum_common: listed(Common, Names);
-    common: listed(Common, Writable);
-    read_only_common: listed(Common, ReadOnly);
-    common_formats: listed(Common, Formats);
+    enum_common: list(Common, Names);
+    common: list(Common, Writable);
+    read_only_common: list(Common, ReadOnly);
+    common_formats: list(Common, Formats);
     set_common: set(Common);
     validate_common: validate(Common);
-    enum_private: listed(Private, Names);
-    private: listed(Private, Writable);
-    read_only_private: listed(Private, ReadOnly);
-    private_formats: listed(Private, Formats);
+    enum_private: list(Private, Names);
+    private: list(Private, Writable);
+    read_only_private: list(Private, ReadOnly);
+    private_formats: list(Private, Formats);
     set_private: set(Private);
     validate_private: validate(Private);
 }
 
-fn listed(call: &Call<'_>, scope: PropertyScope, asked: Asked) -> Answer<Given> {
-    let views = call.ask(async |client| client.properties(call.object, scope).await)?;
-    property::listed(call.object.kind(), scope, views, asked).map(Given::Bytes)
+fn list(call: &Call<'_>, scope: PropertyScope, selection: Selection) -> Win32Result<Output> {
+    let views = call.query(async |client| client.properties(call.object, scope).await)?;
+    encoding::encode_selected(call.object.kind(), scope, views, selection).map(Output::Bytes)
 }
 
-fn set(call: &Call<'_>, scope: PropertyScope) -> Answer<Given> {
-    let changes = property::changes(call.input)?;
-    call.change(async |client| client.set_properties(call.object, scope, changes).await).map(Given::Nothing)
+fn set(call: &Call<'_>, scope: PropertyScope) -> Win32Result<Output> {
+    let changes = encoding::parse_changes(call.input)?;
+    call.change(async |client| client.set_properties(call.object, scope, changes).await).map(Output::Empty)
 }
 
 /// Refused as setting them would be. That they would be stored for the next start is no refusal.
-fn validate(call: &Call<'_>, scope: PropertyScope) -> Answer<Given> {
-    let changes = property::changes(call.input)?;
-    call.ask(async |client| client.check_properties(call.object, scope, changes).await)?;
-    Ok(Given::Nothing(Reply::Done))
+fn validate(call: &Call<'_>, scope: PropertyScope) -> Win32Result<Output> {
+    let changes = encoding::parse_changes(call.input)?;
+    call.query(async |client| client.check_properties(call.object, scope, changes).await)?;
+    Ok(Output::Empty(Reply::Done))
 }

@@ -1,21 +1,21 @@
 //! Control codes of resource types.
 
-use super::call::{Call, Given};
-use super::code::{Code, absent, code};
-use super::{about, properties, why};
-use crate::boundary::{Answer, Fail};
-use crate::property;
+use super::call::{Call, Output};
+use super::code::{Code, code, unsupported};
+use super::{object_info, properties, reasons};
+use crate::boundary::{Fail, Win32Result};
+use crate::properties::encoding;
 use client::{PropertyScope, ResourceTypeView};
 use model::{Win32Code, fold, name};
 
 /// In the order of the reference.
 pub const CODES: &[Code] = &[
-    code("RESOURCE_TYPE_UNKNOWN", 0x0200_0000, about::nothing),
-    code("RESOURCE_TYPE_GET_CHARACTERISTICS", 0x0200_0005, about::characteristics),
-    code("RESOURCE_TYPE_GET_FLAGS", 0x0200_0009, about::flags),
+    code("RESOURCE_TYPE_UNKNOWN", 0x0200_0000, object_info::no_op),
+    code("RESOURCE_TYPE_GET_CHARACTERISTICS", 0x0200_0005, object_info::characteristics),
+    code("RESOURCE_TYPE_GET_FLAGS", 0x0200_0009, object_info::flags),
     code("RESOURCE_TYPE_GET_CLASS_INFO", 0x0200_000D, class_info),
     code("RESOURCE_TYPE_GET_REQUIRED_DEPENDENCIES", 0x0200_0011, required_dependencies),
-    absent("RESOURCE_TYPE_GET_ARB_TIMEOUT", 0x0200_0015, why::NO_DISKS),
+    unsupported("RESOURCE_TYPE_GET_ARB_TIMEOUT", 0x0200_0015, reasons::NO_DRIVE_LETTERS),
     code("RESOURCE_TYPE_ENUM_COMMON_PROPERTIES", 0x0200_0051, properties::enum_common),
     code("RESOURCE_TYPE_GET_RO_COMMON_PROPERTIES", 0x0200_0055, properties::read_only_common),
     code("RESOURCE_TYPE_GET_COMMON_PROPERTIES", 0x0200_0059, properties::common),
@@ -30,52 +30,52 @@ pub const CODES: &[Code] = &[
     code("RESOURCE_TYPE_GET_PRIVATE_RESOURCE_PROPERTY_FMTS", 0x0200_0091, private_resource_formats),
     code("RESOURCE_TYPE_GET_REGISTRY_CHECKPOINTS", 0x0200_00A9, no_checkpoints),
     code("RESOURCE_TYPE_GET_CRYPTO_CHECKPOINTS", 0x0200_00B5, no_checkpoints),
-    absent("RESOURCE_TYPE_STORAGE_GET_AVAILABLE_DISKS", 0x0200_0195, why::NO_DISKS),
-    absent("RESOURCE_TYPE_QUERY_DELETE", 0x0200_01B9, why::RESERVED),
-    absent("RESOURCE_TYPE_STORAGE_GET_DRIVELETTERS", 0x0200_01ED, why::NO_DISKS),
-    absent("RESOURCE_TYPE_STORAGE_GET_AVAILABLE_DISKS_EX", 0x0200_01F5, why::NO_DISKS),
-    absent("RESOURCE_TYPE_STORAGE_REMAP_DRIVELETTER", 0x0200_0201, why::NO_DISKS),
-    absent("RESOURCE_TYPE_STORAGE_GET_DISKID", 0x0200_0205, why::NO_DISKS),
-    absent("RESOURCE_TYPE_STORAGE_IS_CLUSTERABLE", 0x0200_0209, why::NO_DISKS),
-    absent("RESOURCE_TYPE_STORAGE_GET_RESOURCEID", 0x0200_022D, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_GEN_APP_VALIDATE_PATH", 0x0200_0231, why::NOT_SEEN_BY_NODES),
-    absent("RESOURCE_TYPE_GEN_SCRIPT_VALIDATE_PATH", 0x0200_0231, why::NOT_SEEN_BY_NODES),
-    absent("RESOURCE_TYPE_VALIDATE_PATH", 0x0200_0231, why::NOT_SEEN_BY_NODES),
-    absent("RESOURCE_TYPE_WITNESS_VALIDATE_PATH", 0x0200_0231, why::TRIED_ONLINE),
+    unsupported("RESOURCE_TYPE_STORAGE_GET_AVAILABLE_DISKS", 0x0200_0195, reasons::NO_DRIVE_LETTERS),
+    unsupported("RESOURCE_TYPE_QUERY_DELETE", 0x0200_01B9, reasons::RESERVED),
+    unsupported("RESOURCE_TYPE_STORAGE_GET_DRIVELETTERS", 0x0200_01ED, reasons::NO_DRIVE_LETTERS),
+    unsupported("RESOURCE_TYPE_STORAGE_GET_AVAILABLE_DISKS_EX", 0x0200_01F5, reasons::NO_DRIVE_LETTERS),
+    unsupported("RESOURCE_TYPE_STORAGE_REMAP_DRIVELETTER", 0x0200_0201, reasons::NO_DRIVE_LETTERS),
+    unsupported("RESOURCE_TYPE_STORAGE_GET_DISKID", 0x0200_0205, reasons::NO_DRIVE_LETTERS),
+    unsupported("RESOURCE_TYPE_STORAGE_IS_CLUSTERABLE", 0x0200_0209, reasons::NO_DRIVE_LETTERS),
+    unsupported("RESOURCE_TYPE_STORAGE_GET_RESOURCEID", 0x0200_022D, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_GEN_APP_VALIDATE_PATH", 0x0200_0231, reasons::NO_PER_NODE_QUERY),
+    unsupported("RESOURCE_TYPE_GEN_SCRIPT_VALIDATE_PATH", 0x0200_0231, reasons::NO_PER_NODE_QUERY),
+    unsupported("RESOURCE_TYPE_VALIDATE_PATH", 0x0200_0231, reasons::NO_PER_NODE_QUERY),
+    unsupported("RESOURCE_TYPE_WITNESS_VALIDATE_PATH", 0x0200_0231, reasons::CHECKED_WHEN_ONLINE),
     code("RESOURCE_TYPE_NETNAME_VALIDATE_NETNAME", 0x0200_0235, validate_network_name),
-    absent("RESOURCE_TYPE_GEN_APP_VALIDATE_DIRECTORY", 0x0200_0239, why::NOT_SEEN_BY_NODES),
-    absent("RESOURCE_TYPE_STORAGE_GET_AVAILABLE_DISKS_EX2_INT", 0x0200_1FE1, why::NOT_DESCRIBED),
-    absent("CLOUD_WITNESS_RESOURCE_TYPE_VALIDATE_CREDENTIALS", 0x0200_20E1, why::CLOUD_IN_PROPERTIES),
-    absent("CLOUD_WITNESS_RESOURCE_TYPE_VALIDATE_CREDENTIALS_WITH_KEY", 0x0200_20F1, why::CLOUD_IN_PROPERTIES),
-    absent("RESOURCE_TYPE_REPLICATION_ADD_REPLICATION_GROUP", 0x0200_2142, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_REPLICATION_GET_LOG_INFO", 0x0200_2145, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_REPLICATION_GET_ELIGIBLE_LOGDISKS", 0x0200_2149, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_REPLICATION_GET_ELIGIBLE_TARGET_DATADISKS", 0x0200_214D, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_REPLICATION_GET_ELIGIBLE_SOURCE_DATADISKS", 0x0200_2151, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_REPLICATION_GET_REPLICATED_DISKS", 0x0200_2155, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_REPLICATION_GET_REPLICA_VOLUMES", 0x0200_2159, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_REPLICATION_GET_LOG_VOLUME", 0x0200_215D, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_REPLICATION_GET_RESOURCE_GROUP", 0x0200_2161, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_REPLICATION_GET_REPLICATED_PARTITION_INFO", 0x0200_2165, why::NOT_DESCRIBED),
+    unsupported("RESOURCE_TYPE_GEN_APP_VALIDATE_DIRECTORY", 0x0200_0239, reasons::NO_PER_NODE_QUERY),
+    unsupported("RESOURCE_TYPE_STORAGE_GET_AVAILABLE_DISKS_EX2_INT", 0x0200_1FE1, reasons::UNDOCUMENTED),
+    unsupported("CLOUD_WITNESS_RESOURCE_TYPE_VALIDATE_CREDENTIALS", 0x0200_20E1, reasons::CLOUD_IN_PROPERTIES),
+    unsupported("CLOUD_WITNESS_RESOURCE_TYPE_VALIDATE_CREDENTIALS_WITH_KEY", 0x0200_20F1, reasons::CLOUD_IN_PROPERTIES),
+    unsupported("RESOURCE_TYPE_REPLICATION_ADD_REPLICATION_GROUP", 0x0200_2142, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_REPLICATION_GET_LOG_INFO", 0x0200_2145, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_REPLICATION_GET_ELIGIBLE_LOGDISKS", 0x0200_2149, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_REPLICATION_GET_ELIGIBLE_TARGET_DATADISKS", 0x0200_214D, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_REPLICATION_GET_ELIGIBLE_SOURCE_DATADISKS", 0x0200_2151, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_REPLICATION_GET_REPLICATED_DISKS", 0x0200_2155, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_REPLICATION_GET_REPLICA_VOLUMES", 0x0200_2159, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_REPLICATION_GET_LOG_VOLUME", 0x0200_215D, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_REPLICATION_GET_RESOURCE_GROUP", 0x0200_2161, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_REPLICATION_GET_REPLICATED_PARTITION_INFO", 0x0200_2165, reasons::UNDOCUMENTED),
     code("RESOURCE_TYPE_SET_COMMON_PROPERTIES", 0x0240_005E, properties::set_common),
     code("RESOURCE_TYPE_SET_PRIVATE_PROPERTIES", 0x0240_0086, properties::set_private),
-    absent("RESOURCE_TYPE_STORAGE_SYNC_CLUSDISK_DB", 0x0240_019E, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_STORAGE_RELEASE_OWNERSHIP", 0x0240_020E, why::NO_DISKS),
-    absent("RESOURCE_TYPE_STORAGE_REMOVE_VM_OWNERSHIP", 0x0240_020E, why::NO_DISKS),
-    absent("RESOURCE_TYPE_NETNAME_GET_OU_FOR_VCO", 0x0240_026E, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_PREPARE_UPGRADE", 0x0240_20EA, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_UPGRADE_COMPLETED", 0x0240_20EE, why::NOT_DESCRIBED),
-    absent("RESOURCE_TYPE_NOTIFY_MONITOR_SHUTTING_DOWN", 0x0210_0081, why::INTERNAL),
-    absent("RESOURCE_TYPE_CHECK_DRAIN_VETO", 0x0210_212D, why::INTERNAL),
-    absent("RESOURCE_TYPE_NOTIFY_DRAIN_COMPLETE", 0x0210_2131, why::INTERNAL),
-    absent("RESOURCE_TYPE_INSTALL_NODE", 0x0250_000A, why::INTERNAL),
-    absent("RESOURCE_TYPE_EVICT_NODE", 0x0250_000E, why::INTERNAL),
-    absent("RESOURCE_TYPE_CLUSTER_VERSION_CHANGED", 0x0250_002E, why::INTERNAL),
-    absent("RESOURCE_TYPE_FIXUP_ON_UPGRADE", 0x0250_0032, why::INTERNAL),
-    absent("RESOURCE_TYPE_STARTING_PHASE1", 0x0250_0036, why::INTERNAL),
-    absent("RESOURCE_TYPE_STARTING_PHASE2", 0x0250_003A, why::INTERNAL),
-    absent("RESOURCE_TYPE_HOLD_IO", 0x0250_003E, why::INTERNAL),
-    absent("RESOURCE_TYPE_RESUME_IO", 0x0250_0042, why::INTERNAL),
+    unsupported("RESOURCE_TYPE_STORAGE_SYNC_CLUSDISK_DB", 0x0240_019E, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_STORAGE_RELEASE_OWNERSHIP", 0x0240_020E, reasons::NO_DRIVE_LETTERS),
+    unsupported("RESOURCE_TYPE_STORAGE_REMOVE_VM_OWNERSHIP", 0x0240_020E, reasons::NO_DRIVE_LETTERS),
+    unsupported("RESOURCE_TYPE_NETNAME_GET_OU_FOR_VCO", 0x0240_026E, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_PREPARE_UPGRADE", 0x0240_20EA, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_UPGRADE_COMPLETED", 0x0240_20EE, reasons::UNDOCUMENTED),
+    unsupported("RESOURCE_TYPE_NOTIFY_MONITOR_SHUTTING_DOWN", 0x0210_0081, reasons::INTERNAL),
+    unsupported("RESOURCE_TYPE_CHECK_DRAIN_VETO", 0x0210_212D, reasons::INTERNAL),
+    unsupported("RESOURCE_TYPE_NOTIFY_DRAIN_COMPLETE", 0x0210_2131, reasons::INTERNAL),
+    unsupported("RESOURCE_TYPE_INSTALL_NODE", 0x0250_000A, reasons::INTERNAL),
+    unsupported("RESOURCE_TYPE_EVICT_NODE", 0x0250_000E, reasons::INTERNAL),
+    unsupported("RESOURCE_TYPE_CLUSTER_VERSION_CHANGED", 0x0250_002E, reasons::INTERNAL),
+    unsupported("RESOURCE_TYPE_FIXUP_ON_UPGRADE", 0x0250_0032, reasons::INTERNAL),
+    unsupported("RESOURCE_TYPE_STARTING_PHASE1", 0x0250_0036, reasons::INTERNAL),
+    unsupported("RESOURCE_TYPE_STARTING_PHASE2", 0x0250_003A, reasons::INTERNAL),
+    unsupported("RESOURCE_TYPE_HOLD_IO", 0x0250_003E, reasons::INTERNAL),
+    unsupported("RESOURCE_TYPE_RESUME_IO", 0x0250_0042, reasons::INTERNAL),
 ];
 
 /// The type whose resources have names on the network.
@@ -84,64 +84,64 @@ pub const NETWORK_NAME: &str = "Network Name";
 const RESOURCE_CLASS: u32 = 0x0002_0002;
 const END_MARK: u32 = 0;
 
-fn view(call: &Call<'_>) -> Answer<ResourceTypeView> {
-    call.ask(async |client| client.resource_type(call.name()).await)
+fn view(call: &Call<'_>) -> Win32Result<ResourceTypeView> {
+    call.query(async |client| client.resource_type(call.name()).await)
 }
 
-fn class_info(call: &Call<'_>) -> Answer<Given> {
+fn class_info(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| class_of(&view))
 }
 
 /// CLUS_RESOURCE_CLASS_INFO.
-pub fn class_of(of: &ResourceTypeView) -> Given {
-    Given::numbers(&[of.resource_class, of.resource_subclass])
+pub fn class_of(view: &ResourceTypeView) -> Output {
+    Output::numbers(&[view.resource_class, view.resource_subclass])
 }
 
-fn required_dependencies(call: &Call<'_>) -> Answer<Given> {
+fn required_dependencies(call: &Call<'_>) -> Win32Result<Output> {
     view(call).map(|view| required_by(&view))
 }
 
 /// A list of values: the class of which a resource has to have a provider, if there is one.
-pub fn required_by(of: &ResourceTypeView) -> Given {
-    match of.required_class {
-        None => Given::number(END_MARK),
-        Some(class) => Given::numbers(&[RESOURCE_CLASS, 4, class, END_MARK]),
+pub fn required_by(view: &ResourceTypeView) -> Output {
+    match view.required_class {
+        None => Output::number(END_MARK),
+        Some(class) => Output::numbers(&[RESOURCE_CLASS, 4, class, END_MARK]),
     }
 }
 
-fn common_resource_formats(call: &Call<'_>) -> Answer<Given> {
+fn common_resource_formats(call: &Call<'_>) -> Win32Result<Output> {
     view(call)?;
-    Ok(Given::Bytes(property::formats_of_resources(None)))
+    Ok(Output::Bytes(encoding::resource_formats(None)))
 }
 
-fn private_resource_formats(call: &Call<'_>) -> Answer<Given> {
-    view(call).map(|view| Given::Bytes(property::formats_of_resources(Some(&view.name))))
+fn private_resource_formats(call: &Call<'_>) -> Win32Result<Output> {
+    view(call).map(|view| Output::Bytes(encoding::resource_formats(Some(&view.name))))
 }
 
 /// None are kept, so there are none.
-pub fn no_checkpoints(call: &Call<'_>) -> Answer<Given> {
-    about::nothing(call).map(|_| Given::texts::<&str>([]))
+pub fn no_checkpoints(call: &Call<'_>) -> Win32Result<Output> {
+    object_info::no_op(call).map(|_| Output::texts::<&str>([]))
 }
 
 /// Whether a name could be that of an access point: a DNS label that no other network name has, nor the cluster, nor a node. A code of
 /// the type Network Name alone.
-fn validate_network_name(call: &Call<'_>) -> Answer<Given> {
+fn validate_network_name(call: &Call<'_>) -> Win32Result<Output> {
     let view = view(call)?;
     if !fold::equals(&view.name, NETWORK_NAME) {
         return Err(Fail(Win32Code::ERROR_INVALID_FUNCTION));
     }
-    let wanted = call.text()?;
-    name::check_cluster_name(&wanted)?;
-    let mut taken = vec![call.ask(async |client| client.cluster().await)?.name];
-    taken.extend(call.ask(async |client| client.nodes().await)?.into_iter().map(|node| node.name));
+    let candidate = call.text()?;
+    name::check_cluster_name(&candidate)?;
+    let mut taken = vec![call.query(async |client| client.cluster().await)?.name];
+    taken.extend(call.query(async |client| client.nodes().await)?.into_iter().map(|node| node.name));
     for resource in &view.resources {
         let object = client::Object::Resource(resource);
-        let properties = call.ask(async |client| client.properties(object, PropertyScope::Private).await)?;
-        taken.extend(["Name", "DnsName"].iter().filter_map(|name| property::text_of(&properties, name)));
+        let properties = call.query(async |client| client.properties(object, PropertyScope::Private).await)?;
+        taken.extend(["Name", "DnsName"].iter().filter_map(|name| encoding::find_string(&properties, name)));
     }
-    match taken.iter().any(|taken| fold::equals(taken, &wanted)) {
+    match taken.iter().any(|taken| fold::equals(taken, &candidate)) {
         true => Err(Fail(Win32Code::ERROR_OBJECT_ALREADY_EXISTS)),
-        false => Ok(Given::DONE),
+        false => Ok(Output::DONE),
     }
 }
 
@@ -150,10 +150,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_type_requires_is_a_list_of_values() {
-        let of = |required_class| ResourceTypeView { required_class, ..ResourceTypeView::default() };
-        assert_eq!(required_by(&of(None)), Given::Bytes(vec![0; 4]));
+    fn required_class_is_encoded_as_value_list() {
+        let view = |required_class| ResourceTypeView { required_class, ..ResourceTypeView::default() };
+        assert_eq!(required_by(&view(None)), Output::Bytes(vec![0; 4]));
         let list = [2, 0, 2, 0, 4, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0];
-        assert_eq!(required_by(&of(Some(2))), Given::Bytes(list.to_vec()));
+        assert_eq!(required_by(&view(Some(2))), Output::Bytes(list.to_vec()));
     }
 }

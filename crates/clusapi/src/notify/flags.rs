@@ -64,7 +64,7 @@ pub fn handle_close(object_type: u32) -> u64 {
 pub mod v1 {
     use super::super::port::Subject;
     use super::{cluster, group, link, node, registry, resource, resource_type};
-    use crate::boundary::{Answer, Fail};
+    use crate::boundary::{Fail, Win32Result};
     use client::{Notification, object_type};
     use model::Win32Code;
 
@@ -102,7 +102,7 @@ pub mod v1 {
     pub const HANDLE_CLOSE: u32 = 0x8000_0000;
 
     /// The flag for what a notification of the second kind says.
-    pub fn of(notification: &Notification) -> u32 {
+    pub fn from_v2(notification: &Notification) -> u32 {
         match (notification.object_type, notification.flag) {
             (object_type::CLUSTER, cluster::GROUP_ADDED) => GROUP_ADDED,
             (object_type::CLUSTER, cluster::NODE_ADDED) => NODE_ADDED,
@@ -139,8 +139,8 @@ pub mod v1 {
     }
 
     /// Whether a flag can be bound to the object of a handle (functions, "notify").
-    pub fn check_bound(filter: u32, subject: &Subject) -> Answer<()> {
-        let fitting = match subject {
+    pub fn check_filter(filter: u32, subject: &Subject) -> Win32Result<()> {
+        let allowed = match subject {
             Subject::Everything => CLUSTER_STATE | CLUSTER_PROPERTY | CLUSTER_RECONNECT,
             Subject::Node(_) => NODE_STATE | NODE_DELETED | NODE_PROPERTY,
             Subject::Group(_) => GROUP_STATE | GROUP_DELETED | GROUP_PROPERTY,
@@ -150,7 +150,7 @@ pub mod v1 {
             Subject::ResourceType(_) => RESOURCE_TYPE_DELETED | RESOURCE_TYPE_PROPERTY,
             Subject::Key(_) => REGISTRY_NAME | REGISTRY_ATTRIBUTES | REGISTRY_VALUE | REGISTRY_SUBTREE,
         };
-        let fits = filter != 0 && filter & !(fitting | HANDLE_CLOSE) == 0;
-        if fits { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
+        let is_valid = filter != 0 && filter & !(allowed | HANDLE_CLOSE) == 0;
+        if is_valid { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
     }
 }

@@ -2,9 +2,9 @@
 //! same in the same order, and the service says it once.
 
 use super::port::{Port, connection_lost, reconnected};
-use crate::boundary::Answer;
-use crate::process::PerProcess;
-use crate::runtime;
+use crate::boundary::Win32Result;
+use crate::ffi::per_process::PerProcess;
+use crate::ffi::runtime;
 use crate::session::Cluster;
 use client::{Client, Notification, Watch};
 use std::collections::HashMap;
@@ -12,14 +12,14 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
 /// Wait after a connection that could not be made again.
-const CONNECT_AGAIN: Duration = Duration::from_millis(250);
+const RECONNECT_DELAY: Duration = Duration::from_millis(250);
 /// How soon a listener notices that its ports are gone.
-const LOOK_AGAIN: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// How long a program that closes a handle waits for what was done before to be told.
-const CATCH_UP: Duration = Duration::from_millis(500);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_millis(500);
 /// What is told together arrives within this time.
-const IN_ONE_PIECE: Duration = Duration::from_millis(10);
+const BURST_WINDOW: Duration = Duration::from_millis(10);
 
 /// By the connections' numbers.
 static LISTENERS: PerProcess<Mutex<HashMap<usize, Arc<Listener>>>> = PerProcess::new(Mutex::default);
@@ -28,54 +28,54 @@ struct Listener {
     connection: usize,
     /// Held by a thread of a caller while it asks the service. The task that carries never waits for it: it would keep the thread busy that carries the
     /// caller's question.
-    joining: Mutex<()>,
-    inside: Mutex<Inside>,
+    add_lock: Mutex<()>,
+    state: Mutex<State>,
     /// Something was heard.
-    heard: Condvar,
+    received: Condvar,
 }
 
 #[derive(Default)]
-struct Inside {
+struct State {
     /// A task carries what is told.
-    listens: bool,
-    ports: Vec<Told>,
+    is_listening: bool,
+    ports: Vec<Subscriber>,
     /// What it listens by.
     client: Option<Client>,
     /// The index of the log up to which everything was heard, as far as is known, and when the last of it came.
-    up_to: u64,
-    last: Option<Instant>,
+    received_index: u64,
+    last_received_at: Option<Instant>,
 }
 
-struct Told {
+struct Subscriber {
     port: Weak<Port>,
-    since: Since,
+    start: StartPoint,
 }
 
 /// From when on a port is told.
-enum Since {
+enum StartPoint {
     /// Not known yet: what was heard while the service is asked.
-    Asked(Vec<Notification>),
+    Pending(Vec<Notification>),
     /// What the service had applied when the port came: it was not asked to tell of that.
     After(u64),
 }
 
-impl Told {
-    fn hear(&mut self, connection: usize, notification: &Notification) {
-        match &mut self.since {
-            Since::Asked(heard) => heard.push(notification.clone()),
-            Since::After(index) if notification.index > *index => {
+impl Subscriber {
+    fn deliver(&mut self, connection: usize, notification: &Notification) {
+        match &mut self.start {
+            StartPoint::Pending(buffered) => buffered.push(notification.clone()),
+            StartPoint::After(index) if notification.index > *index => {
                 if let Some(port) = self.port.upgrade() {
                     port.deliver(connection, notification);
                 }
             }
-            Since::After(_) => {}
+            StartPoint::After(_) => {}
         }
     }
 
     /// The service has said what it had applied.
-    fn settle(&mut self, connection: usize, applied_index: u64) {
-        if let Since::Asked(heard) = std::mem::replace(&mut self.since, Since::After(applied_index)) {
-            heard.iter().for_each(|notification| self.hear(connection, notification));
+    fn start_after(&mut self, connection: usize, applied_index: u64) {
+        if let StartPoint::Pending(buffered) = std::mem::replace(&mut self.start, StartPoint::After(applied_index)) {
+            buffered.iter().for_each(|notification| self.deliver(connection, notification));
         }
     }
 }
@@ -86,9 +86,9 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 /// Has the port told what happens in the cluster from now on; once for each connection.
-pub fn listen(port: &Arc<Port>, cluster: &Cluster) -> Answer<()> {
-    let connection = cluster.identity();
-    if !port.begin_listening(connection) {
+pub fn listen(port: &Arc<Port>, cluster: &Cluster) -> Win32Result<()> {
+    let connection = cluster.connection_id();
+    if !port.start_listening(connection) {
         return Ok(());
     }
     let listener = {
@@ -113,103 +113,104 @@ pub fn catch_up(connection: usize) {
 
 impl Listener {
     fn new(connection: usize) -> Listener {
-        Listener { connection, joining: Mutex::default(), inside: Mutex::default(), heard: Condvar::new() }
+        Listener { connection, add_lock: Mutex::default(), state: Mutex::default(), received: Condvar::new() }
     }
 
     fn catch_up(&self) {
-        let Some(client) = lock(&self.inside).client.clone() else { return };
-        let client = client.with_request_timeout(CATCH_UP);
+        let Some(client) = lock(&self.state).client.clone() else { return };
+        let client = client.with_request_timeout(CATCH_UP_TIMEOUT);
         // The service has applied what it answers a question by.
-        let asked = async {
+        let query = async {
             client.cluster().await?;
             client.status().await
         };
-        let Ok(status) = runtime::wait(asked) else { return };
-        let begun = Instant::now();
-        let mut inside = lock(&self.inside);
+        let Ok(status) = runtime::block_on(query) else { return };
+        let started_at = Instant::now();
+        let mut state = lock(&self.state);
         // What happens in one step comes in one piece, of which the index says the end.
-        let is_told = |inside: &Inside| {
-            inside.up_to >= status.applied_index && inside.last.is_none_or(|last| last.elapsed() >= IN_ONE_PIECE)
+        let is_caught_up = |state: &State| {
+            state.received_index >= status.applied_index
+                && state.last_received_at.is_none_or(|last_received_at| last_received_at.elapsed() >= BURST_WINDOW)
         };
-        while !is_told(&inside) && begun.elapsed() < CATCH_UP {
-            inside = self.heard.wait_timeout(inside, IN_ONE_PIECE).unwrap_or_else(PoisonError::into_inner).0;
+        while !is_caught_up(&state) && started_at.elapsed() < CATCH_UP_TIMEOUT {
+            state = self.received.wait_timeout(state, BURST_WINDOW).unwrap_or_else(PoisonError::into_inner).0;
         }
     }
 
-    fn add(self: &Arc<Listener>, port: &Arc<Port>, cluster: &Cluster) -> Answer<()> {
+    fn add(self: &Arc<Listener>, port: &Arc<Port>, cluster: &Cluster) -> Win32Result<()> {
         // A second port must not be told that it hears before the connection is listened to.
-        let _joining = lock(&self.joining);
-        let told = || Told { port: Arc::downgrade(port), since: Since::Asked(Vec::new()) };
+        let _guard = lock(&self.add_lock);
+        let subscriber = || Subscriber { port: Arc::downgrade(port), start: StartPoint::Pending(Vec::new()) };
         loop {
-            let listens = lock(&self.inside).listens;
-            let watch = if listens {
+            let is_listening = lock(&self.state).is_listening;
+            let watch = if is_listening {
                 None
             } else {
-                Some(cluster.ask(async |client| {
+                Some(cluster.query(async |client| {
                     let watch = client.watch(&[]).await?;
                     Ok((client, watch))
                 })?)
             };
-            let mut inside = lock(&self.inside);
+            let mut state = lock(&self.state);
             match watch {
                 // Its last port was closed meanwhile.
-                None if !inside.listens => continue,
+                None if !state.is_listening => continue,
                 None => {}
                 Some((client, watch)) => {
-                    inside.listens = true;
-                    inside.client = Some(client.clone());
-                    runtime::spawn(carry(Arc::clone(self), client, watch));
+                    state.is_listening = true;
+                    state.client = Some(client.clone());
+                    runtime::spawn(forward_notifications(Arc::clone(self), client, watch));
                 }
             }
-            inside.ports.push(told());
+            state.ports.push(subscriber());
             break;
         }
-        let status = cluster.ask(async |client| client.status().await);
-        let mut inside = lock(&self.inside);
-        let is_meant = |told: &Told| std::ptr::eq(told.port.as_ptr(), Arc::as_ptr(port));
+        let status = cluster.query(async |client| client.status().await);
+        let mut state = lock(&self.state);
+        let is_match = |subscriber: &Subscriber| std::ptr::eq(subscriber.port.as_ptr(), Arc::as_ptr(port));
         match status {
             Ok(status) => {
-                inside.up_to = inside.up_to.max(status.applied_index);
-                let meant = inside.ports.iter_mut().filter(|told| is_meant(told));
-                meant.for_each(|told| told.settle(self.connection, status.applied_index));
+                state.received_index = state.received_index.max(status.applied_index);
+                let matching = state.ports.iter_mut().filter(|subscriber| is_match(subscriber));
+                matching.for_each(|subscriber| subscriber.start_after(self.connection, status.applied_index));
                 Ok(())
             }
             Err(failure) => {
-                inside.ports.retain(|told| !is_meant(told));
+                state.ports.retain(|subscriber| !is_match(subscriber));
                 Err(failure)
             }
         }
     }
 
     /// Has every open port hear. Without one, listening ends: `false`.
-    fn hear(&self, notification: Option<&Notification>) -> bool {
-        let mut inside = lock(&self.inside);
-        inside.ports.retain(|told| told.port.upgrade().is_some_and(|port| !port.is_closed()));
-        if inside.ports.is_empty() {
-            inside.listens = false;
-            drop(inside);
+    fn deliver(&self, notification: Option<&Notification>) -> bool {
+        let mut state = lock(&self.state);
+        state.ports.retain(|subscriber| subscriber.port.upgrade().is_some_and(|port| !port.is_closed()));
+        if state.ports.is_empty() {
+            state.is_listening = false;
+            drop(state);
             lock(LISTENERS.get()).remove(&self.connection);
             return false;
         }
         if let Some(notification) = notification {
-            inside.ports.iter_mut().for_each(|told| told.hear(self.connection, notification));
-            inside.up_to = inside.up_to.max(notification.index);
-            inside.last = Some(Instant::now());
-            self.heard.notify_all();
+            state.ports.iter_mut().for_each(|subscriber| subscriber.deliver(self.connection, notification));
+            state.received_index = state.received_index.max(notification.index);
+            state.last_received_at = Some(Instant::now());
+            self.received.notify_all();
         }
         true
     }
 
     /// Says something about the connection to every open port.
-    fn say(&self, what: fn(&Port, usize)) {
-        let ports: Vec<_> = lock(&self.inside).ports.iter().filter_map(|told| told.port.upgrade()).collect();
-        ports.iter().for_each(|port| what(port, self.connection));
+    fn broadcast(&self, report: fn(&Port, usize)) {
+        let ports: Vec<_> = lock(&self.state).ports.iter().filter_map(|subscriber| subscriber.port.upgrade()).collect();
+        ports.iter().for_each(|port| report(port, self.connection));
     }
 
     /// Another service tells from now on.
-    fn begin_anew(&self) {
-        for told in &mut lock(&self.inside).ports {
-            if let Since::After(index) = &mut told.since {
+    fn reset_start_points(&self) {
+        for subscriber in &mut lock(&self.state).ports {
+            if let StartPoint::After(index) = &mut subscriber.start {
                 *index = 0;
             }
         }
@@ -217,25 +218,25 @@ impl Listener {
 }
 
 /// Until the last port is gone.
-async fn carry(listener: Arc<Listener>, client: Client, mut watch: Watch) {
+async fn forward_notifications(listener: Arc<Listener>, client: Client, mut watch: Watch) {
     loop {
-        match tokio::time::timeout(LOOK_AGAIN, watch.next()).await {
+        match tokio::time::timeout(POLL_INTERVAL, watch.next()).await {
             // Nothing was heard for a while.
-            Err(_) if !listener.hear(None) => return,
+            Err(_) if !listener.deliver(None) => return,
             Err(_) => {}
-            Ok(Ok(notification)) if !listener.hear(Some(&notification)) => return,
+            Ok(Ok(notification)) if !listener.deliver(Some(&notification)) => return,
             Ok(Ok(_)) => {}
             Ok(Err(_)) => {
-                listener.say(connection_lost);
+                listener.broadcast(connection_lost);
                 watch = loop {
                     match client.watch(&[]).await {
                         Ok(watch) => break watch,
-                        Err(_) if !listener.hear(None) => return,
-                        Err(_) => tokio::time::sleep(CONNECT_AGAIN).await,
+                        Err(_) if !listener.deliver(None) => return,
+                        Err(_) => tokio::time::sleep(RECONNECT_DELAY).await,
                     }
                 };
-                listener.begin_anew();
-                listener.say(reconnected);
+                listener.reset_start_points();
+                listener.broadcast(reconnected);
             }
         }
     }

@@ -7,23 +7,23 @@ mod port;
 
 pub use port::handle_closed;
 
-use crate::boundary::{Answer, Fail};
-use crate::key::OpenKey;
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::{handle, marshal};
+use crate::registry::key::OpenKey;
 use crate::session::{Cluster, Group, NetInterface, Network, Node, Resource};
 use crate::sys::*;
-use crate::{handle, text};
 use flags::v1;
 use model::Win32Code;
 use port::{Event, Filter, Port, Registration, Subject};
 use std::sync::Arc;
 
 /// HCHANGE
-pub struct Open(Arc<Port>);
+pub struct PortHandle(Arc<Port>);
 
 /// HANDLE of a port's event
-pub struct Signal(pub Arc<Port>);
+pub struct PortSignal(pub Arc<Port>);
 
-const NO_HANDLE: isize = -1;
+const INVALID_HANDLE: isize = -1;
 
 /// The types of objects that a filter of the second kind can name.
 const OBJECT_TYPES: &[u32] = &[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 13, 16, 17];
@@ -31,7 +31,7 @@ const OBJECT_TYPES: &[u32] = &[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 13, 16, 17];
 exported! {
     /// A new port, or one more filter for an old one. No cluster makes a port that waits for its first filter.
     fn CreateClusterNotifyPort(hchange: HCHANGE, hcluster: HCLUSTER, dwfilter: u32, dwnotifykey: usize) -> handle HCHANGE {
-        let cluster = the_cluster(hchange, hcluster)?;
+        let cluster = optional_cluster(hchange, hcluster)?;
         let filter = Filter::V1(dwfilter);
         create(hchange, false, cluster.map(|cluster| (cluster, vec![filter])), hcluster, dwnotifykey)
     }
@@ -44,19 +44,19 @@ exported! {
         dwfiltercount: u32,
         dwnotifykey: usize,
     ) -> handle HCHANGE {
-        let cluster = the_cluster(hchange, hcluster)?;
+        let cluster = optional_cluster(hchange, hcluster)?;
         let filters = match (filters.is_null(), dwfiltercount) {
             (_, 0) => &[],
             (true, _) => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
             (false, count) => std::slice::from_raw_parts(filters, count as usize),
         };
-        let filters = filters.iter().map(|filter| second(*filter)).collect::<Answer<Vec<_>>>()?;
+        let filters = filters.iter().map(|filter| parse_v2_filter(*filter)).collect::<Win32Result<Vec<_>>>()?;
         create(hchange, true, cluster.map(|cluster| (cluster, filters)), hcluster, dwnotifykey)
     }
 
     /// Ends the port, and wakes who waits for it.
-    fn CloseClusterNotifyPort(hchange: HCHANGE) -> truth BOOL {
-        handle::take::<Open>(hchange)?.0.close();
+    fn CloseClusterNotifyPort(hchange: HCHANGE) -> boolean BOOL {
+        handle::remove::<PortHandle>(hchange)?.0.close();
         Ok(true)
     }
 
@@ -65,7 +65,7 @@ exported! {
         let port = port(hchange, false)?;
         let object = hobject.addr().cast_signed();
         let (cluster, subject) = subject_of(object)?;
-        v1::check_bound(dwfiltertype, &subject)?;
+        v1::check_filter(dwfiltertype, &subject)?;
         let filter = Filter::V1(dwfiltertype);
         add(&port, &cluster, Registration::new(object, dwnotifykey, filter, subject))
     }
@@ -80,9 +80,9 @@ exported! {
         let port = port(hchange, true)?;
         let object = hobject.addr().cast_signed();
         let (cluster, subject) = subject_of(object)?;
-        let filter = second(filter)?;
+        let filter = parse_v2_filter(filter)?;
         let Filter::V2 { object_type, .. } = filter else { return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) };
-        if subject.object_type().is_some_and(|of| of != object_type) {
+        if subject.object_type().is_some_and(|actual| actual != object_type) {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
         add(&port, &cluster, Registration::new(object, dwnotifykey, filter, subject))
@@ -98,8 +98,8 @@ exported! {
     ) -> code u32 {
         let port = port(hchange, true)?;
         let cluster = handle::get::<Cluster>(hcluster)?;
-        let name = text::read(restypename)?;
-        let view = cluster.ask(async |client| client.resource_type(&name).await)?;
+        let name = marshal::read_str(restypename)?;
+        let view = cluster.query(async |client| client.resource_type(&name).await)?;
         let filter = Filter::V2 { object_type: client::object_type::RESOURCE_TYPE, flags: flags.cast_unsigned() };
         let subject = Subject::ResourceType(view.name);
         add(&port, &cluster, Registration::new(hcluster, dwnotifykey, filter, subject))
@@ -116,9 +116,9 @@ exported! {
     ) -> code u32 {
         let port = port(hchange, false)?;
         port.next(dwmilliseconds, |event| {
-            text::write_if_wanted(&event.name, lpszname, lpcchname)?;
-            text::put(lpdwnotifykey, event.key);
-            text::put(lpdwfiltertype, event.flags as u32);
+            marshal::write_opt_str(&event.name, lpszname, lpcchname)?;
+            marshal::put(lpdwnotifykey, event.key);
+            marshal::put(lpdwfiltertype, event.flags as u32);
             Ok(())
         })
     }
@@ -146,77 +146,77 @@ exported! {
             // All lengths are told, also when the first does not fit.
             let written = [
                 write_payload(&event.buffer, buffer, lpbbuffersize),
-                text::write_if_wanted(&event.object_id, lpszobjectid, lpcchobjectid),
-                text::write_if_wanted(&event.parent_id, lpszparentid, lpcchparentid),
-                text::write_if_wanted(&event.name, lpszname, lpcchname),
-                text::write_if_wanted(&event.type_name, lpsztype, lpcchtype),
+                marshal::write_opt_str(&event.object_id, lpszobjectid, lpcchobjectid),
+                marshal::write_opt_str(&event.parent_id, lpszparentid, lpcchparentid),
+                marshal::write_opt_str(&event.name, lpszname, lpcchname),
+                marshal::write_opt_str(&event.type_name, lpsztype, lpcchtype),
             ];
-            written.into_iter().collect::<Answer<()>>()?;
-            text::put(lpdwnotifykey, event.key);
-            text::put(pfilterandtype, NOTIFY_FILTER_AND_TYPE { dwObjectType: event.object_type, FilterFlags });
+            written.into_iter().collect::<Win32Result<()>>()?;
+            marshal::put(lpdwnotifykey, event.key);
+            marshal::put(pfilterandtype, NOTIFY_FILTER_AND_TYPE { dwObjectType: event.object_type, FilterFlags });
             Ok(())
         })
     }
 
     /// What can be waited for: signalled while the port has an event. It is the port's, and ends with it.
     fn GetNotifyEventHandle(hchange: HCHANGE, lphtargetevent: *mut HANDLE) -> code u32 {
-        let port = Arc::clone(&handle::get::<Open>(hchange)?.0);
+        let port = Arc::clone(&handle::get::<PortHandle>(hchange)?.0);
         if lphtargetevent.is_null() {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
         let signal = port.signal_handle();
-        text::put_needed(lphtargetevent, std::ptr::without_provenance_mut(signal.cast_unsigned()))
+        marshal::put_required(lphtargetevent, std::ptr::without_provenance_mut(signal.cast_unsigned()))
     }
 }
 
 /// An open port of that kind.
-fn port(handle: HCHANGE, second: bool) -> Answer<Arc<Port>> {
-    let port = Arc::clone(&handle::get::<Open>(handle)?.0);
-    if port.is_second == second { Ok(port) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
+fn port(handle: HCHANGE, is_v2: bool) -> Win32Result<Arc<Port>> {
+    let port = Arc::clone(&handle::get::<PortHandle>(handle)?.0);
+    if port.is_v2 == is_v2 { Ok(port) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
 }
 
 /// The cluster of a new port or filter; an old port needs one.
 /// Programs name no port by null as well as by INVALID_HANDLE_VALUE.
 fn is_new(port: HCHANGE) -> bool {
-    [0, NO_HANDLE].contains(&port)
+    [0, INVALID_HANDLE].contains(&port)
 }
 
-fn the_cluster(port: HCHANGE, cluster: HCLUSTER) -> Answer<Option<Arc<Cluster>>> {
+fn optional_cluster(port: HCHANGE, cluster: HCLUSTER) -> Win32Result<Option<Arc<Cluster>>> {
     match (port, cluster) {
-        (port, NO_HANDLE) if is_new(port) => Ok(None),
-        (_, NO_HANDLE) => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+        (port, INVALID_HANDLE) if is_new(port) => Ok(None),
+        (_, INVALID_HANDLE) => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
         (_, cluster) => handle::get(cluster).map(Some),
     }
 }
 
 fn create(
     port_handle: HCHANGE,
-    second: bool,
+    is_v2: bool,
     filters: Option<(Arc<Cluster>, Vec<Filter>)>,
     cluster_handle: HCLUSTER,
     key: usize,
-) -> Answer<isize> {
+) -> Win32Result<isize> {
     let is_new = is_new(port_handle);
-    let port = if is_new { Port::new(second)? } else { port(port_handle, second)? };
+    let port = if is_new { Port::new(is_v2)? } else { port(port_handle, is_v2)? };
     if let Some((cluster, filters)) = filters {
         for filter in filters {
             add(&port, &cluster, Registration::new(cluster_handle, key, filter, Subject::Everything))?;
         }
     }
-    Ok(if is_new { handle::give(Open(port)) } else { port_handle })
+    Ok(if is_new { handle::insert(PortHandle(port)) } else { port_handle })
 }
 
 /// What happens from when this returns on is told.
-fn add(port: &Arc<Port>, cluster: &Cluster, mut registration: Registration) -> Answer<()> {
+fn add(port: &Arc<Port>, cluster: &Cluster, mut registration: Registration) -> Win32Result<()> {
     listener::listen(port, cluster)?;
-    if registration.wants_own_events() {
+    if registration.wants_local_events() {
         registration.name = name_of(cluster, &registration.subject)?;
     }
-    port.register(cluster.identity(), registration);
+    port.register(cluster.connection_id(), registration);
     Ok(())
 }
 
-fn second(filter: NOTIFY_FILTER_AND_TYPE) -> Answer<Filter> {
+fn parse_v2_filter(filter: NOTIFY_FILTER_AND_TYPE) -> Win32Result<Filter> {
     if !OBJECT_TYPES.contains(&filter.dwObjectType) || filter.FilterFlags == 0 {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
     }
@@ -224,7 +224,7 @@ fn second(filter: NOTIFY_FILTER_AND_TYPE) -> Answer<Filter> {
 }
 
 /// The cluster of an object's handle, of whatever kind, and what of it is watched.
-fn subject_of(object: isize) -> Answer<(Cluster, Subject)> {
+fn subject_of(object: isize) -> Win32Result<(Cluster, Subject)> {
     if let Ok(cluster) = handle::get::<Cluster>(object) {
         return Ok((Cluster::clone(&cluster), Subject::Everything));
     }
@@ -248,8 +248,8 @@ fn subject_of(object: isize) -> Answer<(Cluster, Subject)> {
 }
 
 /// As the cluster calls it now; keys have none.
-fn name_of(cluster: &Cluster, subject: &Subject) -> Answer<String> {
-    cluster.ask(async |client| {
+fn name_of(cluster: &Cluster, subject: &Subject) -> Win32Result<String> {
+    cluster.query(async |client| {
         Ok(match subject {
             Subject::Everything => client.cluster().await?.name,
             Subject::Node(id) => client.node(id).await?.name,
@@ -263,18 +263,18 @@ fn name_of(cluster: &Cluster, subject: &Subject) -> Answer<String> {
     })
 }
 
-unsafe fn write_payload(payload: &[u8], buffer: *mut u8, size: *mut u32) -> Answer<()> {
+unsafe fn write_payload(payload: &[u8], buffer: *mut u8, size: *mut u32) -> Win32Result<()> {
     if size.is_null() {
         return if buffer.is_null() { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) };
     }
     // SAFETY: the caller's promise; not more is written than fits.
     unsafe {
-        let room = *size as usize;
-        *size = text::count(payload.len())?;
+        let capacity = *size as usize;
+        *size = marshal::len_u32(payload.len())?;
         if buffer.is_null() {
             return Ok(());
         }
-        if payload.len() > room {
+        if payload.len() > capacity {
             return Err(Fail(Win32Code::ERROR_MORE_DATA));
         }
         std::ptr::copy_nonoverlapping(payload.as_ptr(), buffer, payload.len());

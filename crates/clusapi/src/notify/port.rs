@@ -1,11 +1,11 @@
 //! A port: its filters, and the queue of what passed them.
 
-use super::Signal;
+use super::PortSignal;
 use super::flags::{cluster, handle_close, resource, v1};
 use super::listener::catch_up;
-use crate::boundary::{Answer, Fail};
-use crate::handle;
-use crate::process::PerProcess;
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::handle;
+use crate::ffi::per_process::PerProcess;
 use client::{Notification, object_type};
 use model::{ResourceState, Win32Code};
 use rustix::event::{EventfdFlags, eventfd};
@@ -98,22 +98,22 @@ impl Registration {
     }
 
     /// Whether it hears of something that the library says by itself: then it needs a name.
-    pub fn wants_own_events(&self) -> bool {
-        let of_connection = match self.filter {
-            Filter::V1(wanted) => wanted & (v1::CLUSTER_STATE | v1::CLUSTER_RECONNECT) != 0,
+    pub fn wants_local_events(&self) -> bool {
+        let wants_connection_events = match self.filter {
+            Filter::V1(mask) => mask & (v1::CLUSTER_STATE | v1::CLUSTER_RECONNECT) != 0,
             Filter::V2 { object_type: object_type::CLUSTER, flags } => {
                 flags & (cluster::STATE | cluster::RECONNECT) != 0
             }
             Filter::V2 { .. } => false,
         };
-        of_connection || self.told_of_close() != 0
+        wants_connection_events || self.close_flag() != 0
     }
 
     fn object_type(&self) -> u32 {
         self.subject.object_type().unwrap_or(object_type::CLUSTER)
     }
 
-    fn own_event(&self, flags: u64, object_type: u32) -> Event {
+    fn local_event(&self, flags: u64, object_type: u32) -> Event {
         // That notifications were lost has no object's name.
         let is_nameless = object_type == object_type::CLUSTER && flags == cluster::LOST_NOTIFICATIONS;
         let name = if is_nameless { String::new() } else { self.name.clone() };
@@ -121,9 +121,9 @@ impl Registration {
     }
 
     /// The flag with which it hears that its handle was closed; 0 if it does not want to.
-    fn told_of_close(&self) -> u64 {
+    fn close_flag(&self) -> u64 {
         match self.filter {
-            Filter::V1(wanted) => u64::from(wanted & v1::HANDLE_CLOSE),
+            Filter::V1(mask) => u64::from(mask & v1::HANDLE_CLOSE),
             // The bits of another type of object mean something else.
             Filter::V2 { object_type, flags } if object_type == self.object_type() => flags & handle_close(object_type),
             Filter::V2 { .. } => 0,
@@ -146,15 +146,15 @@ pub struct Event {
 
 pub struct Port {
     /// It has filters of the second kind.
-    pub is_second: bool,
-    inside: Mutex<Inside>,
-    filled: Condvar,
+    pub is_v2: bool,
+    state: Mutex<State>,
+    not_empty: Condvar,
     /// Readable while the queue has an event.
     signal: OwnedFd,
 }
 
 #[derive(Default)]
-struct Inside {
+struct State {
     queue: VecDeque<Event>,
     /// With the connection of each.
     registrations: Vec<(usize, Registration)>,
@@ -165,18 +165,18 @@ struct Inside {
 }
 
 impl Port {
-    pub fn new(is_second: bool) -> Answer<Arc<Port>> {
+    pub fn new(is_v2: bool) -> Win32Result<Arc<Port>> {
         let signal = eventfd(0, EventfdFlags::CLOEXEC | EventfdFlags::NONBLOCK);
         let signal = signal.map_err(|_| Fail(Win32Code::ERROR_NOT_ENOUGH_MEMORY))?;
-        let port = Arc::new(Port { is_second, inside: Mutex::default(), filled: Condvar::new(), signal });
+        let port = Arc::new(Port { is_v2, state: Mutex::default(), not_empty: Condvar::new(), signal });
         let mut ports = PORTS.get().lock().unwrap_or_else(PoisonError::into_inner);
         ports.retain(|port| port.strong_count() > 0);
         ports.push(Arc::downgrade(&port));
         Ok(port)
     }
 
-    fn inside(&self) -> MutexGuard<'_, Inside> {
-        self.inside.lock().unwrap_or_else(PoisonError::into_inner)
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub fn signal(&self) -> BorrowedFd<'_> {
@@ -185,52 +185,52 @@ impl Port {
 
     /// The handle of the signal, the same each time.
     pub fn signal_handle(self: &Arc<Port>) -> isize {
-        let mut inside = self.inside();
-        let open = inside.signal_handle.filter(|handle| handle::get::<Signal>(*handle).is_ok());
-        let handle = open.unwrap_or_else(|| handle::give(Signal(Arc::clone(self))));
-        inside.signal_handle = Some(handle);
+        let mut state = self.state();
+        let open = state.signal_handle.filter(|handle| handle::get::<PortSignal>(*handle).is_ok());
+        let handle = open.unwrap_or_else(|| handle::insert(PortSignal(Arc::clone(self))));
+        state.signal_handle = Some(handle);
         handle
     }
 
     pub fn register(&self, connection: usize, registration: Registration) {
-        self.inside().registrations.push((connection, registration));
+        self.state().registrations.push((connection, registration));
     }
 
     /// Whether a connection is not listened to yet; from now on it is.
-    pub fn begin_listening(&self, connection: usize) -> bool {
-        self.inside().listening.insert(connection)
+    pub fn start_listening(&self, connection: usize) -> bool {
+        self.state().listening.insert(connection)
     }
 
     pub fn stop_listening(&self, connection: usize) {
-        self.inside().listening.remove(&connection);
+        self.state().listening.remove(&connection);
     }
 
     pub fn is_closed(&self) -> bool {
-        self.inside().closed
+        self.state().closed
     }
 
     pub fn close(&self) {
         let signal = {
-            let mut inside = self.inside();
-            inside.closed = true;
-            inside.queue.clear();
-            inside.registrations.clear();
-            self.filled.notify_all();
-            inside.signal_handle.take()
+            let mut state = self.state();
+            state.closed = true;
+            state.queue.clear();
+            state.registrations.clear();
+            self.not_empty.notify_all();
+            state.signal_handle.take()
         };
         if let Some(signal) = signal {
-            let _ = handle::take::<Signal>(signal);
+            let _ = handle::remove::<PortSignal>(signal);
         }
     }
 
     /// Something happened, as the service tells it.
     pub fn deliver(&self, connection: usize, notification: &Notification) {
-        let mut inside = self.inside();
+        let mut state = self.state();
         let mut events = Vec::new();
-        let mine = inside.registrations.iter().filter(|(of, _)| *of == connection);
-        for (_, registration) in mine {
+        let matching = state.registrations.iter().filter(|(id, _)| *id == connection);
+        for (_, registration) in matching {
             let (flags, subtree) = match registration.filter {
-                Filter::V1(wanted) => (wanted & v1::of(notification), wanted & v1::REGISTRY_SUBTREE != 0),
+                Filter::V1(mask) => (mask & v1::from_v2(notification), mask & v1::REGISTRY_SUBTREE != 0),
                 Filter::V2 { object_type, flags } if object_type == notification.object_type => {
                     ((flags & all_flags(notification)) as u32, flags & super::flags::registry::SUBTREE != 0)
                 }
@@ -248,7 +248,7 @@ impl Port {
                 flags: 0,
                 object_id: notification.object_id.clone(),
                 parent_id: notification.parent_id.clone(),
-                name: if self.is_second { notification.name.clone() } else { name },
+                name: if self.is_v2 { notification.name.clone() } else { name },
                 type_name: notification.type_name.clone(),
                 buffer: notification.buffer.to_vec(),
             };
@@ -256,77 +256,77 @@ impl Port {
             let set = (0..u32::BITS).map(|bit| flags & 1 << bit).filter(|flag| *flag != 0);
             events.extend(set.map(|flag| Event { flags: u64::from(flag), ..event.clone() }));
         }
-        self.push(&mut inside, events);
+        self.push(&mut state, events);
     }
 
     /// Something that the library itself knows about a connection: by its flags of both kinds.
-    pub fn announce(&self, connection: usize, first: u32, second: u64) {
-        let mut inside = self.inside();
-        let mine = inside.registrations.iter().filter(|(of, _)| *of == connection);
-        let events = mine.filter_map(|(_, registration)| {
+    pub fn announce(&self, connection: usize, v1_flags: u32, v2_flags: u64) {
+        let mut state = self.state();
+        let matching = state.registrations.iter().filter(|(id, _)| *id == connection);
+        let events = matching.filter_map(|(_, registration)| {
             let flags = match registration.filter {
-                Filter::V1(wanted) => u64::from(wanted & first),
-                Filter::V2 { object_type: object_type::CLUSTER, flags } => flags & second,
+                Filter::V1(mask) => u64::from(mask & v1_flags),
+                Filter::V2 { object_type: object_type::CLUSTER, flags } => flags & v2_flags,
                 Filter::V2 { .. } => 0,
             };
-            (flags != 0).then(|| registration.own_event(flags, object_type::CLUSTER))
+            (flags != 0).then(|| registration.local_event(flags, object_type::CLUSTER))
         });
         let events = events.collect();
-        self.push(&mut inside, events);
+        self.push(&mut state, events);
     }
 
     /// The connections on which the end of this handle is to be told.
-    fn connections_told_of(&self, handle: isize) -> Vec<usize> {
-        let inside = self.inside();
-        let mine = inside.registrations.iter().filter(|(_, registration)| registration.handle == handle);
-        mine.filter(|(_, registration)| registration.told_of_close() != 0).map(|(connection, _)| *connection).collect()
+    fn connections_watching_close(&self, handle: isize) -> Vec<usize> {
+        let state = self.state();
+        let matching = state.registrations.iter().filter(|(_, registration)| registration.handle == handle);
+        matching.filter(|(_, registration)| registration.close_flag() != 0).map(|(connection, _)| *connection).collect()
     }
 
     /// A handle was closed: ports that want to know are told, and what was bound to it ends.
     fn closed(&self, handle: isize) {
-        let mut inside = self.inside();
-        let mine = inside.registrations.iter().filter(|(_, registration)| registration.handle == handle);
-        let events = mine.filter_map(|(_, registration)| {
-            let flags = registration.told_of_close();
-            (flags != 0).then(|| registration.own_event(flags, registration.object_type()))
+        let mut state = self.state();
+        let matching = state.registrations.iter().filter(|(_, registration)| registration.handle == handle);
+        let events = matching.filter_map(|(_, registration)| {
+            let flags = registration.close_flag();
+            (flags != 0).then(|| registration.local_event(flags, registration.object_type()))
         });
         let events = events.collect();
-        self.push(&mut inside, events);
+        self.push(&mut state, events);
         let is_bound = |registration: &Registration| registration.subject != Subject::Everything;
-        inside.registrations.retain(|(_, registration)| registration.handle != handle || !is_bound(registration));
+        state.registrations.retain(|(_, registration)| registration.handle != handle || !is_bound(registration));
     }
 
-    fn push(&self, inside: &mut Inside, events: Vec<Event>) {
-        if inside.closed || events.is_empty() {
+    fn push(&self, state: &mut State, events: Vec<Event>) {
+        if state.closed || events.is_empty() {
             return;
         }
-        if inside.queue.is_empty() {
+        if state.queue.is_empty() {
             let _ = rustix::io::write(&self.signal, &1_u64.to_ne_bytes());
         }
-        inside.queue.extend(events);
-        self.filled.notify_all();
+        state.queue.extend(events);
+        self.not_empty.notify_all();
     }
 
     /// Gives the next event to `take`; it is the next still when that fails.
-    pub fn next(&self, timeout_ms: u32, take: impl FnOnce(&Event) -> Answer<()>) -> Answer<()> {
+    pub fn next(&self, timeout_ms: u32, consume: impl FnOnce(&Event) -> Win32Result<()>) -> Win32Result<()> {
         let deadline = (timeout_ms != INFINITE).then(|| Instant::now() + Duration::from_millis(timeout_ms.into()));
-        let mut inside = self.inside();
+        let mut state = self.state();
         loop {
-            if inside.closed {
+            if state.closed {
                 return Err(Fail(Win32Code::ERROR_INVALID_HANDLE));
             }
-            if let Some(event) = inside.queue.front() {
-                take(event)?;
-                inside.queue.pop_front();
-                if inside.queue.is_empty() {
+            if let Some(event) = state.queue.front() {
+                consume(event)?;
+                state.queue.pop_front();
+                if state.queue.is_empty() {
                     let _ = rustix::io::read(&self.signal, &mut [0; 8]);
                 }
                 return Ok(());
             }
-            inside = match deadline.map(|deadline| deadline.saturating_duration_since(Instant::now())) {
-                None => self.filled.wait(inside).unwrap_or_else(PoisonError::into_inner),
+            state = match deadline.map(|deadline| deadline.saturating_duration_since(Instant::now())) {
+                None => self.not_empty.wait(state).unwrap_or_else(PoisonError::into_inner),
                 Some(left) if left.is_zero() => return Err(Fail(Win32Code::WAIT_TIMEOUT)),
-                Some(left) => self.filled.wait_timeout(inside, left).unwrap_or_else(PoisonError::into_inner).0,
+                Some(left) => self.not_empty.wait_timeout(state, left).unwrap_or_else(PoisonError::into_inner).0,
             };
         }
     }
@@ -358,7 +358,7 @@ pub fn handle_closed(handle: isize) {
         let ports = PORTS.get().lock().unwrap_or_else(PoisonError::into_inner);
         ports.iter().filter_map(Weak::upgrade).collect()
     };
-    let connections: BTreeSet<usize> = ports.iter().flat_map(|port| port.connections_told_of(handle)).collect();
+    let connections: BTreeSet<usize> = ports.iter().flat_map(|port| port.connections_watching_close(handle)).collect();
     connections.into_iter().for_each(catch_up);
     ports.iter().for_each(|port| port.closed(handle));
 }
@@ -372,24 +372,24 @@ mod tests {
         Notification { object_type, flag, object_id, name, buffer: buffer.into(), ..Notification::default() }
     }
 
-    fn port(second: bool, filter: Filter, subject: Subject) -> Arc<Port> {
-        let port = Port::new(second).expect("made");
+    fn port(is_v2: bool, filter: Filter, subject: Subject) -> Arc<Port> {
+        let port = Port::new(is_v2).expect("made");
         port.register(1, Registration { handle: 5, key: 42, filter, subject, name: "Shop".into() });
         port
     }
 
     fn next(port: &Port) -> Option<(usize, u64, String)> {
         let mut found = None;
-        let take = |event: &Event| {
+        let consume = |event: &Event| {
             found = Some((event.key, event.flags, event.name.clone()));
             Ok(())
         };
-        let _ = port.next(0, take);
+        let _ = port.next(0, consume);
         found
     }
 
     #[test]
-    fn only_what_passes_the_filter_is_queued() {
+    fn only_matching_events_are_queued() {
         let filter = Filter::V2 { object_type: object_type::RESOURCE, flags: 4 | 1024 };
         let port = port(true, filter, Subject::Resource("a".into()));
         let online = 2_u32.to_le_bytes();
@@ -404,7 +404,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_are_told_from_where_they_were_registered() {
+    fn key_paths_are_relative_to_registration() {
         let filter = Filter::V1(v1::REGISTRY_VALUE | v1::REGISTRY_SUBTREE);
         let port = port(false, filter, Subject::Key("Groups\\1".into()));
         for path in ["Groups", "groups\\1", "Groups\\1\\Parameters", "Groups\\12"] {
@@ -416,7 +416,7 @@ mod tests {
     }
 
     #[test]
-    fn an_event_that_was_not_taken_is_the_next_still() {
+    fn unconsumed_event_stays_queued() {
         let port = port(false, Filter::V1(u32::MAX), Subject::Everything);
         port.announce(1, v1::CLUSTER_RECONNECT, 0);
         let refused = Err(Fail(Win32Code::ERROR_MORE_DATA));
@@ -426,7 +426,7 @@ mod tests {
     }
 
     #[test]
-    fn a_port_that_is_closed_wakes_who_waits() {
+    fn closing_port_wakes_waiter() {
         let port = port(false, Filter::V1(u32::MAX), Subject::Everything);
         let waiting = {
             let port = Arc::clone(&port);
@@ -437,7 +437,7 @@ mod tests {
     }
 
     #[test]
-    fn a_handle_that_is_closed_is_told_and_what_was_bound_to_it_ends() {
+    fn closing_handle_notifies_and_unregisters() {
         let filter = Filter::V1(v1::HANDLE_CLOSE | v1::GROUP_STATE);
         let port = port(false, filter, Subject::Group("a".into()));
         port.closed(4);

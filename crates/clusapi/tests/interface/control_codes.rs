@@ -1,6 +1,6 @@
 //! The tables of control codes are whole, and their page is made of them.
 
-use clusapi::control::code::{Answering, CODES, Code};
+use clusapi::control::code::{CODES, Code, Support};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::path::PathBuf;
@@ -8,7 +8,7 @@ use std::path::PathBuf;
 /// As the metadata has them.
 const METADATA: &str = include_str!(concat!(env!("OUT_DIR"), "/sys.rs"));
 /// Constants of that prefix that are no codes of objects.
-const NO_CODES: &[&str] =
+const NON_CODE_PREFIXES: &[&str] =
     &["CLUSCTL_ACCESS_", "CLUSCTL_CONTROL_", "CLUSCTL_FUNCTION_", "CLUSCTL_GET_", "CLUSCTL_OBJECT_"];
 
 /// The codes of the metadata, by their names without the prefix.
@@ -24,15 +24,15 @@ fn published() -> BTreeMap<&'static str, u32> {
 }
 
 fn rows() -> impl Iterator<Item = (u32, &'static Code)> {
-    CODES.iter().flat_map(|codes| codes.codes.iter().map(|code| (codes.number, code)))
+    CODES.iter().flat_map(|codes| codes.codes.iter().map(|code| (codes.object_type, code)))
 }
 
 #[test]
-fn every_code_of_the_original_is_in_the_tables_with_its_value() {
+fn tables_contain_every_wsfc_code() {
     let published = published();
     assert!(published.len() > 250, "{}", published.len());
     let known: BTreeSet<(&str, u32)> = rows().map(|(_, code)| (code.name, code.value)).collect();
-    let is_code = |name: &str| !NO_CODES.iter().any(|prefix| format!("CLUSCTL_{name}").starts_with(prefix));
+    let is_code = |name: &str| !NON_CODE_PREFIXES.iter().any(|prefix| format!("CLUSCTL_{name}").starts_with(prefix));
     let missing: Vec<_> = published
         .iter()
         .filter(|(name, value)| is_code(name) && !known.contains(&(**name, **value)))
@@ -44,35 +44,35 @@ fn every_code_of_the_original_is_in_the_tables_with_its_value() {
 }
 
 #[test]
-fn a_code_has_the_number_of_its_object() {
+fn codes_carry_their_object_type() {
     // WSFC's own exceptions.
-    let elsewhere = |code: &Code| code.name.starts_with("GROUP_GET_PROVIDER_") || code.value == 0x0940_2DDD;
-    for (number, code) in rows().filter(|(_, code)| !elsewhere(code)) {
+    let is_exception = |code: &Code| code.name.starts_with("GROUP_GET_PROVIDER_") || code.value == 0x0940_2DDD;
+    for (number, code) in rows().filter(|(_, code)| !is_exception(code)) {
         assert_eq!(code.value >> 24, number, "{}", code.name);
     }
 }
 
 #[test]
-fn a_code_is_answered_in_one_way() {
+fn each_code_has_at_most_one_handler() {
     for codes in CODES {
         for code in codes.codes {
             let same = codes.codes.iter().filter(|other| other.value == code.value);
-            let answered = same.filter(|other| matches!(other.answer, Answering::By(_))).count();
-            assert!(answered <= 1, "{}", code.name);
+            let supported = same.filter(|other| matches!(other.support, Support::Handler(_))).count();
+            assert!(supported <= 1, "{}", code.name);
         }
     }
 }
 
 #[test]
-fn what_changes_something_needs_full_access() {
-    let needing: Vec<&str> = rows().filter(|(_, code)| code.needs_all()).map(|(_, code)| code.name).collect();
+fn modifying_codes_need_full_access() {
+    let needing: Vec<&str> = rows().filter(|(_, code)| code.needs_full_access()).map(|(_, code)| code.name).collect();
     assert!(needing.contains(&"GROUP_SET_COMMON_PROPERTIES") && needing.contains(&"RESOURCE_SET_MAINTENANCE_MODE"));
     assert!(needing.contains(&"CLUSTER_SHUTDOWN"));
     assert!(needing.iter().all(|name| !name.contains("_GET_COMMON_") && !name.contains("VALIDATE_COMMON")));
 }
 
 #[test]
-fn the_page_of_codes_is_that_of_the_tables() {
+fn control_codes_page_is_up_to_date() {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../docs/control-codes.md");
     let page = page();
     if std::env::var_os("UPDATE_DOCS").is_some() {
@@ -83,11 +83,11 @@ fn the_page_of_codes_is_that_of_the_tables() {
 }
 
 fn page() -> String {
-    let is_answered = |code: &Code| matches!(code.answer, Answering::By(_));
-    let answered = rows().filter(|(_, code)| is_answered(code)).count();
+    let is_supported = |code: &Code| matches!(code.support, Support::Handler(_));
+    let supported = rows().filter(|(_, code)| is_supported(code)).count();
     let mut page = format!(
         "# Control codes of the C interface\n\n\
-         Made from the tables in `crates/clusapi/src/control/`, which have every code of WSFC; {answered} of {} are supported. A code that is not\n\
+         Made from the tables in `crates/clusapi/src/control/`, which have every code of WSFC; {supported} of {} are supported. A code that is not\n\
          supported, is unknown or belongs to another kind of object returns ERROR_INVALID_FUNCTION (1). A code with the access *all*\n\
          returns ERROR_ACCESS_DENIED (5) when the handle is for reading only.\n",
         rows().count()
@@ -96,16 +96,16 @@ fn page() -> String {
         writeln!(
             page,
             "\n## {} ({})\n\n| CLUSCTL_ | value | access | answer |\n| --- | --- | --- | --- |",
-            codes.of, codes.number
+            codes.title, codes.object_type
         )
         .expect("a String takes all");
         for code in codes.codes {
-            let access = if code.needs_all() { "all" } else { "read" };
-            let answer = match code.answer {
-                Answering::By(_) => "supported".to_owned(),
-                Answering::Not(why) => format!("not supported: {why}"),
+            let access = if code.needs_full_access() { "all" } else { "read" };
+            let support = match code.support {
+                Support::Handler(_) => "supported".to_owned(),
+                Support::Unsupported(reason) => format!("not supported: {reason}"),
             };
-            writeln!(page, "| {} | 0x{:08X} | {access} | {answer} |", code.name, code.value)
+            writeln!(page, "| {} | 0x{:08X} | {access} | {support} |", code.name, code.value)
                 .expect("a String takes all");
         }
     }

@@ -1,9 +1,9 @@
 //! The C interface without a cluster: its headers, its tables, and programs that are built against it.
 
-mod contract;
+mod compile;
 mod control_codes;
 mod header;
-mod libraries;
+mod resource_abi;
+mod resource_libraries;
 mod table;
-mod texts;
-mod windows;
+mod win32_programs;

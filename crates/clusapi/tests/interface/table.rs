@@ -6,17 +6,17 @@ use std::fmt::Write;
 use std::path::PathBuf;
 
 #[test]
-fn every_function_of_the_original_is_in_the_table_once() {
+fn table_lists_every_wsfc_function_once() {
     let listed: Vec<&str> = AREAS.iter().flat_map(|area| area.functions).copied().collect();
-    let wanted: BTreeSet<&str> = FUNCTIONS.iter().map(|(name, _)| *name).collect();
+    let expected: BTreeSet<&str> = FUNCTIONS.iter().map(|(name, _)| *name).collect();
     assert_eq!(listed.len(), 405);
-    assert_eq!(listed.into_iter().collect::<BTreeSet<_>>(), wanted);
-    let count = |library| FUNCTIONS.iter().filter(|(_, of)| *of == library).count();
+    assert_eq!(listed.into_iter().collect::<BTreeSet<_>>(), expected);
+    let count = |library| FUNCTIONS.iter().filter(|(_, owner)| *owner == library).count();
     assert_eq!([count("clusapi"), count("resutils"), count("ntlanman")], [280, 120, 5]);
 }
 
 #[test]
-fn the_page_of_functions_is_that_of_the_table() {
+fn functions_page_is_up_to_date() {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../docs/functions.md");
     let page = page();
     if std::env::var_os("UPDATE_DOCS").is_some() {

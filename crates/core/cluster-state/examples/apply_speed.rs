@@ -57,11 +57,11 @@ fn cluster(groups: u64) -> Cluster {
 
 fn main() {
     for groups in [0, 1_000, 8_000] {
-        let begun = Instant::now();
+        let started_at = Instant::now();
         let mut cluster = cluster(groups);
-        let made_ms = begun.elapsed().as_millis();
+        let setup_ms = started_at.elapsed().as_millis();
         cluster.registry(RegistryCommand::CreateKey { path: "App\\Data".into() });
-        println!("{groups} groups, made in {made_ms} ms:");
+        println!("{groups} groups, made in {setup_ms} ms:");
         measure("SetValue, 10,000 values", &mut cluster, 200_000, |number| set_value(number % 10_000));
         measure("SetValue, growing", &mut cluster, 200_000, |number| set_value(10_000 + number));
         measure("Batch of 4 steps", &mut cluster, 50_000, |number| batch(number % 10_000));
@@ -71,17 +71,17 @@ fn main() {
             value: Value::Dword(number as u32),
         });
     }
-    derive_a_large_database();
+    measure_large_restore();
 }
 
-fn measure(what: &str, cluster: &mut Cluster, count: u64, command: impl Fn(u64) -> RegistryCommand) {
+fn measure(label: &str, cluster: &mut Cluster, count: u64, command: impl Fn(u64) -> RegistryCommand) {
     let commands: Vec<RegistryCommand> = (0..count).map(command).collect();
-    let begun = Instant::now();
+    let started_at = Instant::now();
     for command in commands {
         cluster.registry(command);
     }
-    let seconds = begun.elapsed().as_secs_f64();
-    println!("  {what:30} {:>10.0} commands/s", count as f64 / seconds);
+    let seconds = started_at.elapsed().as_secs_f64();
+    println!("  {label:30} {:>10.0} commands/s", count as f64 / seconds);
 }
 
 fn set_value(number: u64) -> RegistryCommand {
@@ -104,7 +104,7 @@ fn batch(number: u64) -> RegistryCommand {
 }
 
 /// 64 MB of 64-byte values: what a restart has to do beside reading the bytes.
-fn derive_a_large_database() {
+fn measure_large_restore() {
     let mut cluster = cluster(1_000);
     for key in 0..1_000u64 {
         let path = format!("App\\Key {key}");
@@ -114,11 +114,14 @@ fn derive_a_large_database() {
             cluster.registry(RegistryCommand::SetValue { path: path.clone(), name: format!("v{number}"), value });
         }
     }
-    let begun = Instant::now();
+    let started_at = Instant::now();
     let image = cluster.state.to_image();
-    let image_us = begun.elapsed().as_micros();
-    let begun = Instant::now();
+    let image_us = started_at.elapsed().as_micros();
+    let started_at = Instant::now();
     let state = State::from_image(image).expect("an image of a state is whole");
-    println!("1,000,000 values of 64 bytes: image in {image_us} us, derived in {} ms", begun.elapsed().as_millis());
+    println!(
+        "1,000,000 values of 64 bytes: image in {image_us} us, derived in {} ms",
+        started_at.elapsed().as_millis()
+    );
     assert!(state == cluster.state);
 }

@@ -19,7 +19,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NODES: u32 = 64;
 const GROUPS: u32 = 8_000;
-const RESOURCES_OF_A_GROUP: u32 = 3;
+const RESOURCES_PER_GROUP: u32 = 3;
 /// Repetitions of each measurement; the median counts.
 const RUNS: usize = 9;
 
@@ -34,7 +34,7 @@ impl Cluster {
         let state = joined(NODES);
         let mut cluster = Cluster { index: state.index(), state };
         for number in 0..groups {
-            cluster.make_group(number);
+            cluster.create_group(number);
         }
         cluster
     }
@@ -46,12 +46,12 @@ impl Cluster {
         outcome
     }
 
-    fn make_group(&mut self, number: u32) {
+    fn create_group(&mut self, number: u32) {
         let (id, group) = (GroupId(guid(1, number)), format!("group {number}"));
         let owner = NodeId(1 + number % NODES);
         self.apply(Command::Group(GroupCommand::Create { id, name: group.clone(), group_type: 9_999, owner }));
-        for nth in 0..RESOURCES_OF_A_GROUP {
-            let id = ResourceId(guid(2, number * RESOURCES_OF_A_GROUP + nth));
+        for nth in 0..RESOURCES_PER_GROUP {
+            let id = ResourceId(guid(2, number * RESOURCES_PER_GROUP + nth));
             let (name, type_name) = (format!("resource {number} {nth}"), "Generic Application".to_owned());
             let group = group.clone();
             self.apply(Command::Resource(ResourceCommand::Create {
@@ -62,7 +62,7 @@ impl Cluster {
                 separate_monitor: false,
             }));
         }
-        for nth in 1..RESOURCES_OF_A_GROUP {
+        for nth in 1..RESOURCES_PER_GROUP {
             let (resource, provider) = (format!("resource {number} {nth}"), format!("resource {number} {}", nth - 1));
             self.apply(Command::Resource(ResourceCommand::AddDependency { resource, provider }));
         }
@@ -85,7 +85,7 @@ impl Cluster {
                 let runtime = self.state.resource_runtime(*resource)?;
                 (runtime.report_sequence == 0).then_some(())
             };
-            let wanted = self.state.wanted(node).into_iter();
+            let wanted = self.state.assignments(node).into_iter();
             let reports: Vec<ResourceReport> = wanted
                 .filter(|wanted| pending(&wanted.resource).is_some())
                 .map(|wanted| ResourceReport {
@@ -118,28 +118,28 @@ fn main() {
     let before_mb = resident_mb();
     let mut cluster = Cluster::new(GROUPS);
     cluster.bring_online(GROUPS);
-    println!("{GROUPS} groups of {RESOURCES_OF_A_GROUP} resources on {NODES} nodes, online:");
+    println!("{GROUPS} groups of {RESOURCES_PER_GROUP} resources on {NODES} nodes, online:");
     println!("  memory                          {:>8.1} MB", resident_mb() - before_mb);
-    death("one node dies, its share", &cluster);
+    measure_node_death("one node dies, its share", &cluster);
     for number in 0..GROUPS {
         let (group, node) = (format!("group {number}"), Some("n1".to_owned()));
         let outcome =
             cluster.apply(Command::Group(GroupCommand::Move { group, node, flags: 0, parameters: Vec::new() }));
         if matches!(outcome.reply, Some(Ok(Reply::Pending))) {
-            cluster.let_go(number);
+            cluster.release_group(number);
         }
     }
     cluster.report_online(NodeId(1));
-    death("one node dies that has them all", &cluster);
+    measure_node_death("one node dies that has them all", &cluster);
     drop(cluster);
-    small_commands();
+    measure_small_commands();
 }
 
 impl Cluster {
     /// What the group ran on its old owner is gone, dependents first.
-    fn let_go(&mut self, number: u32) {
-        for nth in (0..RESOURCES_OF_A_GROUP).rev() {
-            let resource = ResourceId(guid(2, number * RESOURCES_OF_A_GROUP + nth));
+    fn release_group(&mut self, number: u32) {
+        for nth in (0..RESOURCES_PER_GROUP).rev() {
+            let resource = ResourceId(guid(2, number * RESOURCES_PER_GROUP + nth));
             let node = self.state.group_runtime(GroupId(guid(1, number))).expect("the group is there").owner;
             let runtime = self.state.resource_runtime(resource).expect("the resource is there");
             let report = ResourceReport {
@@ -160,11 +160,11 @@ impl Cluster {
 }
 
 /// Decides the death of node 1, each time from the same state.
-fn death(what: &str, cluster: &Cluster) {
+fn measure_node_death(label: &str, cluster: &Cluster) {
     let node = NodeId(1);
     let groups = cluster.state.groups_owned_by(node).len();
     let incarnation = cluster.state.active_incarnation(node).expect("node 1 is a member");
-    let mut taken: Vec<f64> = Vec::new();
+    let mut samples: Vec<f64> = Vec::new();
     for _ in 0..RUNS {
         let mut state = cluster.state.clone();
         let down = MemberCommand::Down { node, incarnation, cause: DownCause::LeaseExpired, silent_ms: 1_450 };
@@ -174,26 +174,26 @@ fn death(what: &str, cluster: &Cluster) {
             wall: WallTime(1),
             zone_offset_s: 0,
             request: None,
-            asked_ms_ago: 0,
+            request_age_ms: 0,
             reason: None,
             requester: None,
             command: down.into(),
         };
-        let begun = Instant::now();
+        let started_at = Instant::now();
         let outcome = state.apply(cluster.index + 1, &entry);
-        taken.push(begun.elapsed().as_secs_f64() * 1e3);
+        samples.push(started_at.elapsed().as_secs_f64() * 1e3);
         assert!(state.groups_owned_by(node).is_empty() && outcome.touched.len() >= groups);
     }
-    let (median, least, most) = spread(taken);
-    println!("  {what:31} {median:>8.2} ms ({least:.2} to {most:.2}), {groups} groups");
+    let (median, min, max) = median_min_max(samples);
+    println!("  {label:31} {median:>8.2} ms ({min:.2} to {max:.2}), {groups} groups");
 }
 
-fn small_commands() {
+fn measure_small_commands() {
     const COMMANDS: u32 = 20_000;
     for groups in [334, 33_334] {
         let mut cluster = Cluster::new(groups);
         cluster.bring_online(groups.min(2_000));
-        println!("{} resources:", groups * RESOURCES_OF_A_GROUP);
+        println!("{} resources:", groups * RESOURCES_PER_GROUP);
         cluster.apply(Command::Registry(RegistryCommand::CreateKey { path: "App".into() }));
         measure("set a value", &mut cluster, COMMANDS, |number| {
             let value = Value::Dword(number);
@@ -222,28 +222,28 @@ fn set_property(number: u32, name: &str, value: u32) -> Command {
     Command::Group(GroupCommand::SetProperties { group, scope: PropertyScope::Common, changes })
 }
 
-fn measure(what: &str, cluster: &mut Cluster, count: u32, command: impl Fn(u32) -> Command) {
+fn measure(label: &str, cluster: &mut Cluster, count: u32, command: impl Fn(u32) -> Command) {
     for number in 0..100 {
         let (id, name) = (GroupId(guid(3, number)), format!("empty {number}"));
         if cluster.state.group_runtime(id).is_none() {
             cluster.apply(Command::Group(GroupCommand::Create { id, name, group_type: 9_999, owner: NodeId(1) }));
         }
     }
-    let mut taken: Vec<f64> = Vec::new();
+    let mut samples: Vec<f64> = Vec::new();
     for _ in 0..RUNS {
         let commands: Vec<Command> = (0..count).map(&command).collect();
-        let begun = Instant::now();
+        let started_at = Instant::now();
         for command in commands {
             cluster.apply(command);
         }
-        taken.push(f64::from(count) / begun.elapsed().as_secs_f64());
+        samples.push(f64::from(count) / started_at.elapsed().as_secs_f64());
     }
-    let (median, least, most) = spread(taken);
-    println!("  {what:31} {median:>8.0} commands/s ({least:.0} to {most:.0})");
+    let (median, min, max) = median_min_max(samples);
+    println!("  {label:31} {median:>8.0} commands/s ({min:.0} to {max:.0})");
 }
 
 /// Median, least and most.
-fn spread(mut values: Vec<f64>) -> (f64, f64, f64) {
+fn median_min_max(mut values: Vec<f64>) -> (f64, f64, f64) {
     values.sort_by(f64::total_cmp);
     (values[values.len() / 2], values[0], values[values.len() - 1])
 }

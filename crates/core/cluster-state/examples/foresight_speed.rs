@@ -5,7 +5,7 @@
 
 use cluster_state::State;
 use cluster_state::command::{Command, GroupCommand, RegistryCommand, ResourceCommand};
-use cluster_state::foresight::{Foresight, Step};
+use cluster_state::plan::{DryRun, PlanStep};
 use model::{GroupId, Guid, NodeId, ResourceId, Value};
 use state_fixture::{apply, joined};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -18,16 +18,16 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NODES: u32 = 64;
 const GROUPS: u32 = 8_000;
-const RESOURCES_OF_A_GROUP: u32 = 3;
+const RESOURCES_PER_GROUP: u32 = 3;
 /// Repetitions of each measurement; the median counts.
 const RUNS: usize = 9;
-const LIMIT: Duration = Duration::from_millis(50);
+const PLAN_TIME_MAX: Duration = Duration::from_millis(50);
 /// Changes of a property that are applied in one run.
 const COMMANDS: u32 = 20_000;
 /// More than their time without a plan beside them, in percent.
-const SLOWER_MOST: f64 = 10.0;
+const SLOWDOWN_PERCENT_MAX: f64 = 10.0;
 /// When the others are certain that a silent node runs nothing.
-const NOTICED_MS: u64 = 1_450;
+const DETECTION_MS: u64 = 1_450;
 
 /// Scattered as random ones are.
 fn guid(kind: u8, number: u32) -> Guid {
@@ -35,11 +35,11 @@ fn guid(kind: u8, number: u32) -> Guid {
     Guid((u128::from(number) << 8 | u128::from(kind)).wrapping_mul(ODD).to_be_bytes())
 }
 
-fn make_group(state: &mut State, number: u32) {
+fn create_group(state: &mut State, number: u32) {
     let (id, name, owner) = (GroupId(guid(1, number)), format!("group {number}"), NodeId(1 + number % NODES));
     apply(state, Command::Group(GroupCommand::Create { id, name: name.clone(), group_type: 9_999, owner }));
-    for nth in 0..RESOURCES_OF_A_GROUP {
-        let id = ResourceId(guid(2, number * RESOURCES_OF_A_GROUP + nth));
+    for nth in 0..RESOURCES_PER_GROUP {
+        let id = ResourceId(guid(2, number * RESOURCES_PER_GROUP + nth));
         let (resource, type_name) = (format!("resource {number} {nth}"), "Generic Application".to_owned());
         let (group, separate_monitor) = (name.clone(), false);
         let create = ResourceCommand::Create { id, group, name: resource.clone(), type_name, separate_monitor };
@@ -54,27 +54,27 @@ fn make_group(state: &mut State, number: u32) {
 /// Everything online, as foresight says that it comes.
 fn cluster() -> State {
     let mut state = joined(NODES);
-    (0..GROUPS).for_each(|number| make_group(&mut state, number));
+    (0..GROUPS).for_each(|number| create_group(&mut state, number));
     let online = |number| {
         let group = format!("group {number}");
-        Step::Asked(Command::Group(GroupCommand::Online { group, node: None, flags: 0 }))
+        PlanStep::Client(Command::Group(GroupCommand::Online { group, node: None, flags: 0 }))
     };
-    let steps: Vec<Step> = (0..GROUPS).map(online).collect();
-    let ahead = state.foresee(&steps, state.wall()).unwrap_or_else(|refusal| panic!("{refusal}"));
-    assert!(ahead.is_at_rest && changed(&ahead) == GROUPS as usize, "{} groups start", changed(&ahead));
-    ahead.state
+    let steps: Vec<PlanStep> = (0..GROUPS).map(online).collect();
+    let plan = state.dry_run(&steps, state.wall()).unwrap_or_else(|refusal| panic!("{refusal}"));
+    assert!(plan.is_stable && changed_groups(&plan) == GROUPS as usize, "{} groups start", changed_groups(&plan));
+    plan.state
 }
 
 /// Without the cluster's own groups.
-fn changed(ahead: &Foresight) -> usize {
-    ahead.groups.iter().filter(|group| group.name.starts_with("group ")).count()
+fn changed_groups(plan: &DryRun) -> usize {
+    plan.groups.iter().filter(|group| group.name.starts_with("group ")).count()
 }
 
 fn median(mut run: impl FnMut()) -> Duration {
     let time = |()| {
-        let begun = Instant::now();
+        let started_at = Instant::now();
         run();
-        begun.elapsed()
+        started_at.elapsed()
     };
     let mut times: Vec<Duration> = [(); RUNS].into_iter().map(time).collect();
     times.sort_unstable();
@@ -95,39 +95,39 @@ fn command_time(state: &State) -> Duration {
 }
 
 /// As the service does it: on another thread, one plan after the other.
-fn command_time_beside(state: &State, plan: impl Fn() + Sync) -> Duration {
-    let ended = AtomicBool::new(false);
+fn command_time_while_planning(state: &State, plan: impl Fn() + Sync) -> Duration {
+    let stop = AtomicBool::new(false);
     thread::scope(|scope| {
         scope.spawn(|| {
-            while !ended.load(Relaxed) {
+            while !stop.load(Relaxed) {
                 plan();
             }
         });
         let time = command_time(state);
-        ended.store(true, Relaxed);
+        stop.store(true, Relaxed);
         time
     })
 }
 
 fn main() {
     let state = cluster();
-    println!("{GROUPS} groups of {RESOURCES_OF_A_GROUP} resources on {NODES} nodes, online:");
-    let loss = [Step::Loss { nodes: vec!["n1".into()], noticed_ms: NOTICED_MS }];
+    println!("{GROUPS} groups of {RESOURCES_PER_GROUP} resources on {NODES} nodes, online:");
+    let loss = [PlanStep::NodeLoss { nodes: vec!["n1".into()], noticed_ms: DETECTION_MS }];
     let one = median(|| {
-        let ahead = state.foresee(&loss, state.wall()).unwrap_or_else(|refusal| panic!("{refusal}"));
-        assert_eq!(changed(&ahead), (GROUPS / NODES) as usize, "groups of n1");
+        let plan = state.dry_run(&loss, state.wall()).unwrap_or_else(|refusal| panic!("{refusal}"));
+        assert_eq!(changed_groups(&plan), (GROUPS / NODES) as usize, "groups of n1");
     });
     println!("  the loss of one node            {:>8.1} ms", one.as_secs_f64() * 1e3);
-    let all = median(|| drop(state.foresee_losses(NOTICED_MS, state.wall())));
+    let all = median(|| drop(state.plan_node_losses(DETECTION_MS, state.wall())));
     println!("  the loss of each node in turn   {:>8.1} ms", all.as_secs_f64() * 1e3);
     let alone = command_time(&state);
-    let beside = command_time_beside(&state, || drop(state.foresee(&loss, state.wall())));
-    let slower = (beside.as_secs_f64() / alone.as_secs_f64() - 1.0) * 100.0;
+    let concurrent = command_time_while_planning(&state, || drop(state.dry_run(&loss, state.wall())));
+    let slowdown = (concurrent.as_secs_f64() / alone.as_secs_f64() - 1.0) * 100.0;
     println!(
         "  a command, and beside such plans {:>7.2} and {:.2} us",
         alone.as_secs_f64() * 1e6,
-        beside.as_secs_f64() * 1e6
+        concurrent.as_secs_f64() * 1e6
     );
-    assert!(slower <= SLOWER_MOST, "commands are {slower:.0} % slower beside a plan");
-    assert!(one <= LIMIT, "a loss is to be foreseen within {LIMIT:?}");
+    assert!(slowdown <= SLOWDOWN_PERCENT_MAX, "commands are {slowdown:.0} % slower beside a plan");
+    assert!(one <= PLAN_TIME_MAX, "a loss is to be foreseen within {PLAN_TIME_MAX:?}");
 }

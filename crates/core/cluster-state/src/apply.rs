@@ -2,14 +2,14 @@
 
 use crate::command::{Command, Entry, LogCommand};
 use crate::committed_batch::CommittedBatch;
-use crate::outcome::{EVENTS_KEPT, Event, Level, Notification, Outcome, Reply, Subject};
+use crate::outcome::{EVENTS_MAX, Event, Level, Notification, Outcome, Reply, Subject};
 use crate::runtime::Phase;
 use crate::state::State;
 use model::security::access::Rights;
 use model::security::sid::{Account, Sid};
 use model::{
     GroupId, LocalTime, Message, NodeId, Reason, Refusal, Refused, RequestId, Requester, ResourceId, Version,
-    Win32Code, say,
+    Win32Code, message,
 };
 use std::collections::BTreeSet;
 
@@ -34,7 +34,7 @@ pub struct Apply<'a> {
     pub(crate) to_restart: BTreeSet<ResourceId>,
     /// How many events may still be recorded, and how many were not.
     pub(crate) events_left: usize,
-    pub(crate) events_unsaid: usize,
+    pub(crate) events_dropped: usize,
 }
 
 impl State {
@@ -44,35 +44,36 @@ impl State {
         self.index = index;
         self.time = self.time.max(entry.time);
         // A clock that was wrong is forgotten with the leader that had it. Programs of the first level keep the latest time forever.
-        let follows = self.config.cluster.version >= Version::SECOND;
-        self.wall = if follows { entry.wall } else { self.wall.max(entry.wall) };
+        let follows_leader = self.config.cluster.version >= Version::SECOND;
+        self.wall = if follows_leader { entry.wall } else { self.wall.max(entry.wall) };
         self.runtime.local = LocalTime { wall: entry.wall, zone_offset_s: entry.zone_offset_s };
-        if let Some(answer) = self.answer_again(entry) {
-            return Outcome { reply: Some(answer.map_err(Refusal::from)), ..Outcome::default() };
+        if let Some(result) = self.cached_reply(entry) {
+            return Outcome { reply: Some(result.map_err(Refusal::from)), ..Outcome::default() };
         }
         let mut apply = Apply::new(self);
         (apply.reason, apply.requester) = (entry.reason.clone(), entry.requester.clone());
         apply.request = entry.request;
-        let answer = apply.handle(&entry.command);
-        let reply = answer.map(|answer| answer.map_err(|refusal| apply.state.with_next(refusal, &entry.command)));
+        let result = apply.handle(&entry.command);
+        let reply = result.map(|result| result.map_err(|refusal| apply.state.with_suggestion(refusal, &entry.command)));
         apply.reconcile_dirty();
         apply.finish_deletions();
         // A deleted group, or what it took, may be what another one waits for.
         apply.reconcile_dirty();
         let Apply { notifications, touched, batch, .. } = apply;
-        if let (Some(request), Some(answer)) = (entry.request, &reply) {
-            let kept = answer.clone().map_err(|refused| Refused { message: self.told(refused.message), ..refused });
-            self.remember_answer(request, kept);
+        if let (Some(request), Some(result)) = (entry.request, &reply) {
+            let cached =
+                result.clone().map_err(|refused| Refused { message: self.stored_message(refused.message), ..refused });
+            self.cache_reply(request, cached);
         }
-        let reply = reply.map(|answer| answer.map_err(Refusal::from));
+        let reply = reply.map(|result| result.map_err(Refusal::from));
         Outcome { reply, notifications, batch, touched: touched.into_iter().collect() }
     }
 }
 
 impl State {
     /// As this functional level keeps what is said: programs of the first one know words alone.
-    pub(crate) fn told(&self, message: Message) -> Message {
-        if self.version() < Version::SECOND { message.in_words() } else { message }
+    pub(crate) fn stored_message(&self, message: Message) -> Message {
+        if self.version() < Version::SECOND { message.to_plain_text() } else { message }
     }
 }
 
@@ -91,12 +92,12 @@ impl<'a> Apply<'a> {
             batch: None,
             to_restart: BTreeSet::new(),
             events_left: usize::MAX,
-            events_unsaid: 0,
+            events_dropped: 0,
         }
     }
 
     /// Everything is as it was in `state`, and nothing was handled yet.
-    pub(crate) fn start_over(&mut self, state: State) {
+    pub(crate) fn roll_back(&mut self, state: State) {
         *self.state = state;
         self.notifications.clear();
         self.touched.clear();
@@ -105,21 +106,21 @@ impl<'a> Apply<'a> {
         self.drains.clear();
         self.batch = None;
         self.to_restart.clear();
-        (self.events_left, self.events_unsaid) = (usize::MAX, 0);
+        (self.events_left, self.events_dropped) = (usize::MAX, 0);
     }
 }
 
 impl Apply<'_> {
     fn handle(&mut self, command: &LogCommand) -> Option<Result<Reply, Refused>> {
-        if let Some(answer) = self.check_not_destroyed(command) {
-            return Some(answer);
+        if let Some(result) = self.check_not_destroyed(command) {
+            return Some(result);
         }
         if let Err(refused) = self.check_token() {
             return Some(Err(refused));
         }
         match command {
             LogCommand::Form(form) => Some(self.apply_form(form)),
-            LogCommand::Asked(command) => Some(self.apply_kept(command)),
+            LogCommand::Client(command) => Some(self.apply_with_history(command)),
             LogCommand::Planned { next_event, command } => Some(self.apply_planned(*next_event, command)),
             LogCommand::Member(command) => Some(self.apply_member(command)),
             LogCommand::Vault(command) => Some(self.apply_vault(command)),
@@ -144,7 +145,7 @@ impl Apply<'_> {
         match list.is_some_and(|list| list.rights_of_key(key).contains(Rights::CHANGE)) {
             true => Ok(()),
             false => {
-                Err(Refused::new(Win32Code::ERROR_ACCESS_DENIED, say!(TokenIsRevoked)).next("quorate access list"))
+                Err(Refused::new(Win32Code::ERROR_ACCESS_DENIED, message!(TokenIsRevoked)).next("quorate access list"))
             }
         }
     }
@@ -152,13 +153,13 @@ impl Apply<'_> {
     /// Refuses ERROR_REVISION_MISMATCH when something has happened since the plan was made.
     fn apply_planned(&mut self, next_event: u64, command: &Command) -> Result<Reply, Refused> {
         if self.state.next_event != next_event {
-            let refused = Refused::new(Win32Code::ERROR_REVISION_MISMATCH, say!(SomethingHappenedSince));
+            let refused = Refused::new(Win32Code::ERROR_REVISION_MISMATCH, message!(SomethingHappenedSince));
             return Err(refused.next("quorate events"));
         }
-        self.apply_kept(command)
+        self.apply_with_history(command)
     }
 
-    pub(crate) fn apply_asked(&mut self, command: &Command) -> Result<Reply, Refused> {
+    pub(crate) fn apply_client_command(&mut self, command: &Command) -> Result<Reply, Refused> {
         match command {
             Command::Registry(command) => self.apply_registry(command),
             Command::Cluster(command) => self.apply_cluster(command),
@@ -183,11 +184,11 @@ impl Apply<'_> {
         text: Message,
         refused: Vec<(NodeId, Message)>,
     ) {
-        self.record_course(level, subject, rule, text, refused, Vec::new());
+        self.record_with_phases(level, subject, rule, text, refused, Vec::new());
     }
 
     /// As [`Apply::record`], with the phases that led there.
-    pub(crate) fn record_course(
+    pub(crate) fn record_with_phases(
         &mut self,
         level: Level,
         subject: Subject,
@@ -197,7 +198,7 @@ impl Apply<'_> {
         phases: Vec<(Phase, u32)>,
     ) {
         let Some(left) = self.events_left.checked_sub(1) else {
-            self.events_unsaid += 1;
+            self.events_dropped += 1;
             return;
         };
         self.events_left = left;
@@ -205,11 +206,11 @@ impl Apply<'_> {
         self.state.next_event += 1;
         let (wall, rule) = (self.state.wall, rule.into());
         let (reason, requester) = (self.reason.clone(), self.requester.clone());
-        let text = self.state.told(text);
-        let refused = refused.into_iter().map(|(node, reason)| (node, self.state.told(reason))).collect();
+        let text = self.state.stored_message(text);
+        let refused = refused.into_iter().map(|(node, reason)| (node, self.state.stored_message(reason))).collect();
         let event = Event { sequence, wall, level, subject, rule, text, refused, phases, reason, requester };
         self.state.events.push_back(event);
-        if self.state.events.len() > EVENTS_KEPT {
+        if self.state.events.len() > EVENTS_MAX {
             self.state.events.pop_front();
         }
     }

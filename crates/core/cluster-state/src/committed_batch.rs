@@ -54,7 +54,7 @@ impl CommittedBatch {
                         records.push(BatchRecord::CreateKey { path: path.into() });
                         current = Some(path);
                     }
-                    records.extend(of_value(change));
+                    records.extend(value_records(change));
                 }
                 _ => {}
             }
@@ -63,7 +63,7 @@ impl CommittedBatch {
     }
 }
 
-fn of_value(change: &BatchChange) -> Vec<BatchRecord> {
+fn value_records(change: &BatchChange) -> Vec<BatchRecord> {
     let (name, old, record) = match change {
         BatchChange::SetValue { name, value, old } => {
             (name, old, BatchRecord::SetValue { name: name.clone(), value: value.clone() })
@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn the_example_of_the_reference() {
+    fn value_records_match_the_wsfc_reference_example() {
         let name = || "v".to_owned();
         let done = batch(vec![
             ("App", BatchChange::DeleteValue { name: name(), old: None }),
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn paths_are_told_from_the_watched_key_and_what_is_elsewhere_is_left_out() {
+    fn records_are_limited_and_relative_to_the_watched_key() {
         let done = batch(vec![
             ("App\\Shop", set("a", 1, None)),
             ("App\\Other", BatchChange::CreateKey),
@@ -112,13 +112,13 @@ mod tests {
             ("App\\Shop\\Deep", BatchChange::DeleteKey),
             ("Application", set("c", 3, None)),
         ]);
-        let told = |record: &BatchRecord| match record {
+        let describe = |record: &BatchRecord| match record {
             BatchRecord::CreateKey { path } => format!("create {path}"),
             BatchRecord::DeleteKey { path } => format!("delete {path}"),
             BatchRecord::SetValue { name, .. } => name.clone(),
             other => format!("{other:?}"),
         };
-        let below = |root: &str| done.below(root).iter().map(told).collect::<Vec<_>>();
+        let below = |root: &str| done.below(root).iter().map(describe).collect::<Vec<_>>();
         assert_eq!(below("App\\Shop"), ["a", "create ", "delete Deep"]);
         let app = ["create Shop", "a", "create Other", "b", "create Shop", "delete Shop\\Deep"];
         assert_eq!(below("App"), app);

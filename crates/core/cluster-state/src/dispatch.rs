@@ -35,36 +35,36 @@ impl Apply<'_> {
                 self.node_released(*node, *incarnation, *cause, groups)
             }
             MemberCommand::HandOver { node, incarnation, number, lease_ms } => {
-                self.hand_over_node(*node, *incarnation, *number, *lease_ms)
+                self.start_hand_over(*node, *incarnation, *number, *lease_ms)
             }
             MemberCommand::HandedOver { node, incarnation, number, version, versions } => {
-                let reply = self.handed_over_node(*node, *incarnation, *number, version)?;
+                let reply = self.finish_hand_over(*node, *incarnation, *number, version)?;
                 self.write_node_versions(*node, *versions);
                 Ok(reply)
             }
             MemberCommand::Stopping { node, incarnation } => self.node_stopping(*node, *incarnation),
             MemberCommand::Adapters { node, incarnation, adapters } => {
-                self.node_adapters(*node, *incarnation, adapters)
+                self.apply_adapter_report(*node, *incarnation, adapters)
             }
-            MemberCommand::Unreached { node, incarnation, interfaces } => {
-                self.interfaces_unreached(*node, *incarnation, interfaces)
+            MemberCommand::UnreachableInterfaces { node, incarnation, interfaces } => {
+                self.set_unreachable_interfaces(*node, *incarnation, interfaces)
             }
-            MemberCommand::SwitchedOff { node, incarnation } => self.node_switched_off(*node, *incarnation),
-            MemberCommand::RanBeside { node, incarnation, resource, service } => {
-                self.ran_beside(*node, *incarnation, *resource, service)
+            MemberCommand::PoweredOff { node, incarnation } => self.node_powered_off(*node, *incarnation),
+            MemberCommand::RanOutsideCluster { node, incarnation, resource, service } => {
+                self.record_run_outside_cluster(*node, *incarnation, *resource, service)
             }
             MemberCommand::Described { node, incarnation, description } => {
-                self.described(*node, *incarnation, description)
+                self.apply_description(*node, *incarnation, description)
             }
             MemberCommand::MemoryCopied { node, incarnation, resource, attempt, problem } => {
                 self.memory_copied(*node, *incarnation, *resource, *attempt, problem)
             }
             MemberCommand::MissingVolumes { node, incarnation, missing } => {
-                self.volumes_missing(*node, *incarnation, missing)
+                self.set_missing_volumes(*node, *incarnation, missing)
             }
             MemberCommand::Evict { node } => self.evict_node(node),
             MemberCommand::WitnessLatency { ms } => self.set_witness_latency(*ms),
-            MemberCommand::Compare => self.begin_comparison(),
+            MemberCommand::Compare => self.start_comparison(),
             MemberCommand::Digest { node, incarnation, index, digest } => {
                 self.compare_state(*node, *incarnation, *index, digest)
             }

@@ -6,17 +6,17 @@ use crate::command::Command;
 use crate::outcome::Reply;
 use crate::state::State;
 use api::history::{Change, ChangedObject, Fate, changed_objects};
-use api::keys::{self, Place};
+use api::keys::{self, PathKind};
 use imbl::Vector;
 use model::{GroupId, Hive, Refused, ResourceId, Version};
 use std::sync::Arc;
 
 /// Changes that are kept, unless they are large.
-pub const CHANGES_KEPT: usize = 1_000;
+pub const CHANGES_MAX: usize = 1_000;
 /// Bytes that all of them take together: the earliest are forgotten first.
-const BYTES_KEPT: usize = 16 << 20;
+const HISTORY_BYTES_MAX: usize = 16 << 20;
 /// Bytes of one change; a larger one is kept without its values.
-const CHANGE_BYTES: usize = 4 << 20;
+const CHANGE_BYTES_MAX: usize = 4 << 20;
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct History {
@@ -42,13 +42,13 @@ impl History {
     }
 
     fn push(&mut self, mut change: Change) {
-        if change.size() > CHANGE_BYTES {
+        if change.size() > CHANGE_BYTES_MAX {
             change.is_cut = true;
             change.objects.iter_mut().for_each(|object| object.values = Vec::new());
         }
         self.bytes += change.size();
         self.changes.push_back(Arc::new(change));
-        while self.changes.len() > CHANGES_KEPT || self.bytes > BYTES_KEPT && self.changes.len() > 1 {
+        while self.changes.len() > CHANGES_MAX || self.bytes > HISTORY_BYTES_MAX && self.changes.len() > 1 {
             let earliest = self.changes.pop_front().expect("there are several");
             self.bytes -= earliest.size();
         }
@@ -63,20 +63,20 @@ impl State {
 
 impl Apply<'_> {
     /// Does what a client asks for, and keeps what that changed of the configuration.
-    pub(crate) fn apply_kept(&mut self, command: &Command) -> Result<Reply, Refused> {
+    pub(crate) fn apply_with_history(&mut self, command: &Command) -> Result<Reply, Refused> {
         if self.state.version() < Version::SECOND || !command.is_configuration() {
-            return self.apply_asked(command);
+            return self.apply_client_command(command);
         }
         let (before, deleting) = (self.state.hive.clone(), self.state.config.deleting.clone());
-        let reply = self.apply_asked(command)?;
+        let reply = self.apply_client_command(command)?;
         let gone: Vec<GroupId> =
             self.state.config.deleting.iter().filter(|id| !deleting.contains(*id)).copied().collect();
         let after = if gone.is_empty() { self.state.hive.clone() } else { self.state.hive_without(&gone) };
-        self.keep_change(changed_objects(&before, &after));
+        self.push_history(changed_objects(&before, &after));
         Ok(reply)
     }
 
-    fn keep_change(&mut self, mut objects: Vec<ChangedObject>) {
+    fn push_history(&mut self, mut objects: Vec<ChangedObject>) {
         if objects.is_empty() {
             return;
         }
@@ -103,13 +103,15 @@ impl State {
     fn hive_without(&self, groups: &[GroupId]) -> Hive {
         let mut later = self.clone();
         let mut apply = Apply::new(&mut later);
-        groups.iter().for_each(|group| apply.delete_quiet_group(*group));
+        groups.iter().for_each(|group| apply.delete_stopped_group(*group));
         later.hive
     }
 
     /// The group that a resource is in.
     fn group_of(&self, object: &ChangedObject) -> String {
-        let Place::Object { class: keys::RESOURCES, key } = keys::place(&object.path) else { return String::new() };
+        let PathKind::Object { class: keys::RESOURCES, key } = keys::classify_path(&object.path) else {
+            return String::new();
+        };
         let resource = key.parse::<ResourceId>().ok().and_then(|id| self.config.resources.get(&id));
         let group = resource.filter(|_| object.fate != Fate::Deleted).map(|resource| self.config.group(resource.group));
         group.map(|group| group.name.clone()).unwrap_or_default()

@@ -14,44 +14,32 @@
 //!
 //! What looks at a state and decides nothing: [`foresight`] (what would happen if), [`runtime::explain`] (why something is as it is).
 
-pub mod answers;
 pub mod apply;
 pub mod command;
 pub mod committed_batch;
 pub mod config;
-pub mod foresight;
+pub mod dedup;
 pub mod history;
-pub mod image;
-mod node_view;
 pub mod outcome;
-pub mod property_view;
-mod query_view;
-mod report;
-pub mod routes;
+pub mod plan;
 pub mod runtime;
+pub mod snapshot;
 pub mod state;
-pub mod status_information;
-mod vault_command;
 pub mod view;
-pub mod votes;
 
 mod admin;
-mod announce;
-mod broken;
-mod cause_view;
 mod dispatch;
-mod drawing;
-mod file_share;
-mod network_names;
+mod hash;
+mod injected_faults;
 mod next_command;
-mod shared_volume;
+mod notifications;
 
-pub use admin::force_quorum::ForcedQuorum;
+pub use admin::cluster::force_quorum::ForcedQuorum;
 pub use apply::Apply;
-pub use broken::Broken;
-pub use cause_view::GroupCauses;
-pub use image::StateImage;
-pub use network_names::KnownName;
-pub use query_view::AttemptsLeft;
-pub use shared_volume::SharedVolume;
+pub use injected_faults::InjectedFaults;
+pub use runtime::storage::shared_volumes::SharedVolume;
+pub use snapshot::StateImage;
 pub use state::State;
+pub use view::causes::GroupCauses;
+pub use view::network_names::KnownName;
+pub use view::queries::AttemptsLeft;

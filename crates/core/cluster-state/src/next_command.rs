@@ -10,107 +10,111 @@ use api::keys::Object;
 use model::{Refused, ResourceId, ResourceState, Version, shell_word};
 
 /// A longer path is not repeated.
-const PATH_BYTES_SHOWN: usize = 200;
+const PATH_BYTES_MAX: usize = 200;
 
 /// `quorate group show 'Web Server'`.
-pub(crate) fn about_group(verb: &str, name: &str) -> String {
+pub(crate) fn group_command(verb: &str, name: &str) -> String {
     format!("quorate group {verb} {}", shell_word(name))
 }
 
-pub(crate) fn about_resource(verb: &str, name: &str) -> String {
+pub(crate) fn resource_command(verb: &str, name: &str) -> String {
     format!("quorate resource {verb} {}", shell_word(name))
 }
 
-pub(crate) fn about_node(verb: &str, name: &str) -> String {
+pub(crate) fn node_command(verb: &str, name: &str) -> String {
     format!("quorate node {verb} {}", shell_word(name))
 }
 
-pub(crate) fn about_type(verb: &str, name: &str) -> String {
+pub(crate) fn type_command(verb: &str, name: &str) -> String {
     format!("quorate resource-type {verb} {}", shell_word(name))
 }
 
-pub(crate) fn about_group_set(verb: &str, name: &str) -> String {
+pub(crate) fn group_set_command(verb: &str, name: &str) -> String {
     format!("quorate group-set {verb} {}", shell_word(name))
 }
 
-pub(crate) fn about_rule(verb: &str, name: &str) -> String {
+pub(crate) fn affinity_command(verb: &str, name: &str) -> String {
     format!("quorate affinity {verb} {}", shell_word(name))
 }
 
-pub(crate) fn about_domain(verb: &str, name: &str) -> String {
+pub(crate) fn fault_domain_command(verb: &str, name: &str) -> String {
     format!("quorate fault-domain {verb} {}", shell_word(name))
 }
 
-pub(crate) fn about_network(verb: &str, name: &str) -> String {
+pub(crate) fn network_command(verb: &str, name: &str) -> String {
     format!("quorate network {verb} {}", shell_word(name))
 }
 
-pub(crate) fn about_interface(verb: &str, name: &str) -> String {
+pub(crate) fn interface_command(verb: &str, name: &str) -> String {
     format!("quorate network interface {verb} {}", shell_word(name))
 }
 
 impl State {
     /// The object is in the configuration.
-    pub(crate) fn next_about(&self, verb: &str, object: &Object) -> String {
+    pub(crate) fn object_command(&self, verb: &str, object: &Object) -> String {
         match object {
             Object::Cluster => format!("quorate cluster {verb}"),
-            Object::Node(id) => about_node(verb, &self.config.node(*id).name),
-            Object::Group(id) => about_group(verb, &self.config.group(*id).name),
-            Object::Resource(id) => about_resource(verb, &self.config.resource(*id).name),
-            Object::ResourceType(name) => about_type(verb, name),
-            Object::GroupSet(id) => about_group_set(verb, &self.config.group_set(*id).name),
-            Object::AffinityRule(name) => about_rule(verb, name),
-            Object::FaultDomain(id) => about_domain(verb, &self.config.fault_domains[id].name),
-            Object::Network(id) => about_network(verb, &self.config.networks[id].name),
-            Object::NetInterface(id) => about_interface(verb, &self.config.interfaces[id].name),
+            Object::Node(id) => node_command(verb, &self.config.node(*id).name),
+            Object::Group(id) => group_command(verb, &self.config.group(*id).name),
+            Object::Resource(id) => resource_command(verb, &self.config.resource(*id).name),
+            Object::ResourceType(name) => type_command(verb, name),
+            Object::GroupSet(id) => group_set_command(verb, &self.config.group_set(*id).name),
+            Object::AffinityRule(name) => affinity_command(verb, name),
+            Object::FaultDomain(id) => fault_domain_command(verb, &self.config.fault_domains[id].name),
+            Object::Network(id) => network_command(verb, &self.config.networks[id].name),
+            Object::NetInterface(id) => interface_command(verb, &self.config.interfaces[id].name),
         }
     }
 
     /// How a resource gets offline that has to be.
-    pub(crate) fn next_to_offline(&self, id: ResourceId) -> String {
+    pub(crate) fn suggest_offline(&self, id: ResourceId) -> String {
         let config = self.config.resource(id);
         let state = self.runtime.resources.get(&id).map_or(ResourceState::Offline, |resource| resource.state);
         match state {
             // Programs of the first level always keep this one with the answer.
-            _ if self.version() < Version::SECOND => about_resource("offline", &config.name),
+            _ if self.version() < Version::SECOND => resource_command("offline", &config.name),
             // It is on its way.
-            ResourceState::OfflinePending => about_resource("show", &config.name),
+            ResourceState::OfflinePending => resource_command("show", &config.name),
             // A request about the group forgets what failed in it.
-            ResourceState::Failed => about_group("offline", &self.config.group(config.group).name),
-            _ => about_resource("offline", &config.name),
+            ResourceState::Failed => group_command("offline", &self.config.group(config.group).name),
+            _ => resource_command("offline", &config.name),
         }
     }
 
     /// The list in which the properties of an object stand with their values.
-    pub(crate) fn next_properties(&self, object: &Object, scope: PropertyScope) -> String {
-        format!("{}{}", self.next_about("properties", object), private_flag(scope))
+    pub(crate) fn suggest_properties(&self, object: &Object, scope: PropertyScope) -> String {
+        format!("{}{}", self.object_command("properties", object), private_flag(scope))
     }
 
     /// A refusal that has nothing better to say points at what the command was about.
-    pub(crate) fn with_next(&self, refusal: Refused, command: &LogCommand) -> Refused {
+    pub(crate) fn with_suggestion(&self, refusal: Refused, command: &LogCommand) -> Refused {
         if !refusal.next.is_empty() {
             return refusal;
         }
         refusal.next(match command {
             LogCommand::Form(_) => "quorate cluster show".into(),
-            LogCommand::Asked(command) | LogCommand::Planned { command, .. } => self.next_after(command),
-            LogCommand::Member(MemberCommand::Evict { node }) => about_node("show", node),
+            LogCommand::Client(command) | LogCommand::Planned { command, .. } => self.default_suggestion(command),
+            LogCommand::Member(MemberCommand::Evict { node }) => node_command("show", node),
             LogCommand::Member(_) | LogCommand::Vault(_) => "quorate node list".into(),
             LogCommand::Reports(_) | LogCommand::Tick => String::new(),
         })
     }
 
-    fn next_after(&self, command: &Command) -> String {
+    fn default_suggestion(&self, command: &Command) -> String {
         match command {
             Command::Cluster(ClusterCommand::Rename { .. }) => "quorate cluster show".into(),
             Command::Cluster(ClusterCommand::SetProperties { scope, .. }) => {
-                self.next_properties(&Object::Cluster, *scope)
+                self.suggest_properties(&Object::Cluster, *scope)
             }
-            Command::Registry(command) => self.next_in_database(path_of(command)),
-            Command::Node(command) => about(node_view(command), about_node, "quorate node list"),
-            Command::Group(command) => about(group_view(command), about_group, "quorate group list"),
-            Command::Resource(command) => about(resource_view(command), about_resource, "quorate resource list"),
-            Command::ResourceType(command) => about(type_view(command), about_type, "quorate resource-type list"),
+            Command::Registry(command) => self.suggest_db_list(path_of(command)),
+            Command::Node(command) => show_command(node_view(command), node_command, "quorate node list"),
+            Command::Group(command) => show_command(group_view(command), group_command, "quorate group list"),
+            Command::Resource(command) => {
+                show_command(resource_view(command), resource_command, "quorate resource list")
+            }
+            Command::ResourceType(command) => {
+                show_command(type_view(command), type_command, "quorate resource-type list")
+            }
             Command::Cluster(ClusterCommand::AddHealthFault(_) | ClusterCommand::RemoveHealthFault { .. }) => {
                 "quorate health list".into()
             }
@@ -121,22 +125,26 @@ impl State {
                 | ClusterCommand::Shutdown
                 | ClusterCommand::Destroy,
             ) => "quorate node list".into(),
-            Command::GroupSet(command) => about(group_set_view(command), about_group_set, "quorate group-set list"),
-            Command::Affinity(command) => about(rule_view(command), about_rule, "quorate affinity list"),
-            Command::FaultDomain(command) => about(domain_view(command), about_domain, "quorate fault-domain list"),
+            Command::GroupSet(command) => {
+                show_command(group_set_view(command), group_set_command, "quorate group-set list")
+            }
+            Command::Affinity(command) => show_command(rule_view(command), affinity_command, "quorate affinity list"),
+            Command::FaultDomain(command) => {
+                show_command(domain_view(command), fault_domain_command, "quorate fault-domain list")
+            }
             Command::Network(NetworkCommand::SetInterfaceProperties { interface, scope, .. }) => {
                 let view = Some((interface.as_str(), "properties", *scope));
-                about(view, about_interface, "quorate network interface list")
+                show_command(view, interface_command, "quorate network interface list")
             }
-            Command::Network(command) => about(network_view(command), about_network, "quorate network list"),
+            Command::Network(command) => show_command(network_view(command), network_command, "quorate network list"),
             Command::Transaction(_) => "quorate history".into(),
         }
     }
 
     /// The nearest key that is there.
-    fn next_in_database(&self, path: &str) -> String {
+    fn suggest_db_list(&self, path: &str) -> String {
         let mut path = path;
-        while path.len() > PATH_BYTES_SHOWN || self.hive.key(path).is_none() {
+        while path.len() > PATH_BYTES_MAX || self.hive.key(path).is_none() {
             path = path.rsplit_once('\\').map_or("", |(parent, _)| parent);
         }
         match path {
@@ -147,12 +155,12 @@ impl State {
 }
 
 /// What shows the target of a command: its name, the verb, and whether it is about private properties.
-type View<'a> = Option<(&'a str, &'static str, PropertyScope)>;
+type ShowTarget<'a> = Option<(&'a str, &'static str, PropertyScope)>;
 
-fn about(view: View<'_>, command: fn(&str, &str) -> String, otherwise: &str) -> String {
+fn show_command(view: ShowTarget<'_>, command: fn(&str, &str) -> String, fallback: &str) -> String {
     match view {
         Some((name, verb, scope)) => format!("{}{}", command(verb, name), private_flag(scope)),
-        None => otherwise.into(),
+        None => fallback.into(),
     }
 }
 
@@ -174,7 +182,7 @@ fn path_of(command: &RegistryCommand) -> &str {
     }
 }
 
-fn node_view(command: &NodeCommand) -> View<'_> {
+fn node_view(command: &NodeCommand) -> ShowTarget<'_> {
     match command {
         NodeCommand::Pause { node }
         | NodeCommand::Resume { node, .. }
@@ -185,7 +193,7 @@ fn node_view(command: &NodeCommand) -> View<'_> {
     }
 }
 
-fn group_view(command: &GroupCommand) -> View<'_> {
+fn group_view(command: &GroupCommand) -> ShowTarget<'_> {
     match command {
         GroupCommand::Create { .. } => None,
         GroupCommand::Delete { group, .. }
@@ -200,7 +208,7 @@ fn group_view(command: &GroupCommand) -> View<'_> {
     }
 }
 
-fn resource_view(command: &ResourceCommand) -> View<'_> {
+fn resource_view(command: &ResourceCommand) -> ShowTarget<'_> {
     match command {
         ResourceCommand::Create { .. } => None,
         ResourceCommand::Delete { resource }
@@ -221,7 +229,7 @@ fn resource_view(command: &ResourceCommand) -> View<'_> {
     }
 }
 
-fn type_view(command: &ResourceTypeCommand) -> View<'_> {
+fn type_view(command: &ResourceTypeCommand) -> ShowTarget<'_> {
     match command {
         ResourceTypeCommand::Create { .. } => None,
         ResourceTypeCommand::Delete { type_name } => Some((type_name, "show", PropertyScope::Common)),
@@ -229,7 +237,7 @@ fn type_view(command: &ResourceTypeCommand) -> View<'_> {
     }
 }
 
-fn group_set_view(command: &GroupSetCommand) -> View<'_> {
+fn group_set_view(command: &GroupSetCommand) -> ShowTarget<'_> {
     match command {
         GroupSetCommand::Create { .. } | GroupSetCommand::CreateAvailabilitySet { .. } => None,
         GroupSetCommand::Delete { set }
@@ -246,7 +254,7 @@ fn group_set_view(command: &GroupSetCommand) -> View<'_> {
     }
 }
 
-fn rule_view(command: &AffinityCommand) -> View<'_> {
+fn rule_view(command: &AffinityCommand) -> ShowTarget<'_> {
     match command {
         AffinityCommand::Create { .. } => None,
         AffinityCommand::Delete { rule }
@@ -256,7 +264,7 @@ fn rule_view(command: &AffinityCommand) -> View<'_> {
     }
 }
 
-fn network_view(command: &NetworkCommand) -> View<'_> {
+fn network_view(command: &NetworkCommand) -> ShowTarget<'_> {
     match command {
         NetworkCommand::Rename { network, .. } => Some((network, "show", PropertyScope::Common)),
         NetworkCommand::SetProperties { network, scope, .. } => Some((network, "properties", *scope)),
@@ -264,7 +272,7 @@ fn network_view(command: &NetworkCommand) -> View<'_> {
     }
 }
 
-fn domain_view(command: &FaultDomainCommand) -> View<'_> {
+fn domain_view(command: &FaultDomainCommand) -> ShowTarget<'_> {
     match command {
         FaultDomainCommand::SetProperties { domain, scope, .. } => Some((domain, "properties", *scope)),
         _ => None,

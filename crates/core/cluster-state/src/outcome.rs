@@ -13,12 +13,12 @@ pub struct Outcome {
     pub notifications: Vec<Notification>,
     /// The batch of registry commands that was done.
     pub batch: Option<CommittedBatch>,
-    /// Resources whose [`Wanted`] may have changed; each node's agent looks at its own.
+    /// Resources whose [`Assignment`] may have changed; each node's agent looks at its own.
     pub touched: Vec<ResourceId>,
 }
 
 /// A fact of the cluster's history: what happened, by which rule, to what, and why not otherwise. Kept in the state (the
-/// newest [`EVENTS_KEPT`]), so every node tells the same story.
+/// newest [`EVENTS_MAX`]), so every node tells the same story.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Event {
     /// From 1, without gaps.
@@ -40,7 +40,7 @@ pub struct Event {
     pub requester: Option<Requester>,
 }
 
-pub const EVENTS_KEPT: usize = 2_000;
+pub const EVENTS_MAX: usize = 2_000;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Level {
@@ -59,7 +59,7 @@ pub struct Subject {
 
 /// What the state wants of a node for one resource that may be running there.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Wanted {
+pub struct Assignment {
     pub resource: ResourceId,
     pub group: GroupId,
     /// Under which the attempt was started: another group's, if the resource has changed its group since.

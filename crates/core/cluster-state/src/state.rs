@@ -1,9 +1,9 @@
 //! The whole replicated state. A clone costs nothing (structural sharing), which makes snapshots and hypothetical plans free.
 
-use crate::answers::{AnswersKept, Remembered};
-use crate::broken::Broken;
 use crate::config::Config;
+use crate::dedup::{DedupLimits, RecentOutcomes};
 use crate::history::History;
+use crate::injected_faults::InjectedFaults;
 use crate::outcome::{Event, Reply};
 use crate::runtime::{Roster, Runtime};
 use imbl::{OrdMap, Vector};
@@ -11,7 +11,7 @@ use model::hive::Hive;
 use model::{ClusterTime, Refused, RequestId, WallTime};
 
 /// Requests whose whole answers are remembered, unless a simulator keeps fewer.
-pub const ANSWERS_KEPT: usize = 4_096;
+pub const REPLIES_MAX: usize = 4_096;
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct State {
@@ -34,12 +34,12 @@ pub struct State {
     /// The latest changes of the configuration. Empty at functional level 1.
     pub(crate) history: History,
     /// Answered requests, and their order for forgetting.
-    pub(crate) answers: OrdMap<RequestId, Result<Reply, Refused>>,
-    pub(crate) answered: Vector<RequestId>,
+    pub(crate) replies: OrdMap<RequestId, Result<Reply, Refused>>,
+    pub(crate) reply_order: Vector<RequestId>,
     /// The same in brief, and of those before them.
-    pub(crate) remembered: Remembered,
-    pub(crate) answers_kept: AnswersKept,
-    pub(crate) broken: Broken,
+    pub(crate) recent_outcomes: RecentOutcomes,
+    pub(crate) dedup_limits: DedupLimits,
+    pub(crate) injected_faults: InjectedFaults,
 }
 
 impl State {
@@ -58,11 +58,11 @@ impl State {
             events: Vector::new(),
             next_event: 1,
             history: History::default(),
-            answers: OrdMap::new(),
-            answered: Vector::new(),
-            remembered: Remembered::default(),
-            answers_kept: AnswersKept::default(),
-            broken: Broken::default(),
+            replies: OrdMap::new(),
+            reply_order: Vector::new(),
+            recent_outcomes: RecentOutcomes::default(),
+            dedup_limits: DedupLimits::default(),
+            injected_faults: InjectedFaults::default(),
         }
     }
 }

@@ -5,9 +5,9 @@
 
 use cluster_state::State;
 use cluster_state::command::{Command, Transaction};
-use config_file::{steps, wanted};
+use config_file::{desired_config, plan_steps};
 use model::{Guid, NodeId};
-use state_fixture::{done, joined};
+use state_fixture::{apply_ok, joined};
 use std::fmt::Write;
 use std::time::{Duration, Instant};
 
@@ -28,15 +28,15 @@ fn file() -> String {
 }
 
 fn apply(state: &mut State, text: &str, new_id: &mut dyn FnMut() -> Guid) -> (usize, Duration) {
-    let begun = Instant::now();
-    let file = wanted(state.hive(), text, true, new_id).unwrap_or_else(|problem| panic!("{problem}"));
-    let steps = steps(state.hive(), &file.hive, NodeId(1), new_id);
-    let count = steps.len();
+    let started_at = Instant::now();
+    let file = desired_config(state.hive(), text, true, new_id).unwrap_or_else(|problem| panic!("{problem}"));
+    let planned = plan_steps(state.hive(), &file.hive, NodeId(1), new_id);
+    let count = planned.len();
     if count > 0 {
-        let steps = steps.into_iter().map(|step| step.command).collect();
-        done(state, Command::Transaction(Transaction { steps, seen: None }));
+        let planned = planned.into_iter().map(|step| step.command).collect();
+        apply_ok(state, Command::Transaction(Transaction { steps: planned, seen: None }));
     }
-    (count, begun.elapsed())
+    (count, started_at.elapsed())
 }
 
 fn main() {
@@ -49,7 +49,7 @@ fn main() {
     };
     let (mut state, text) = (joined(3), file());
     for what in ["new", "again"] {
-        let (steps, took) = apply(&mut state, &text, &mut new_id);
-        println!("{GROUPS} groups, {what}: {steps} steps in {} ms", took.as_millis());
+        let (count, took) = apply(&mut state, &text, &mut new_id);
+        println!("{GROUPS} groups, {what}: {count} steps in {} ms", took.as_millis());
     }
 }

@@ -1,11 +1,11 @@
 //! The configuration of a cluster as a file: what was set up, in the order of names, without ids and without what runs.
 
-use crate::form::{API_VERSION, VERSION_FIELD, WHOLE};
+use crate::file_format::{API_VERSION, SCOPE_CLUSTER, VERSION_FIELD};
+use crate::properties::PropertySchema;
 use crate::relations;
-use crate::settings::Known;
-use crate::stored::{Names, is_core_group, list, number, objects, text};
-use crate::tree::{Entries, Tree, to_yaml};
+use crate::stored::{NameIndex, is_core_group, list, number, objects, text};
 use crate::value::write;
+use crate::writer::{Entries, Tree, to_yaml};
 use api::history::name_of;
 use api::keys;
 use model::fold::{equals, fold};
@@ -13,7 +13,7 @@ use model::hive::{Key, join};
 use model::{Hive, Refusal, Win32Code, near_name, shell_word};
 use std::collections::BTreeSet;
 
-const HEAD: [&str; 2] = [
+const HEADER: [&str; 2] = [
     "Read by \"quorate apply\" and \"quorate diff\".",
     "Passwords and other secrets are not in this file: each cluster keeps its own.",
 ];
@@ -30,7 +30,7 @@ pub struct Exported(Entries);
 
 impl Exported {
     pub fn to_yaml(&self) -> String {
-        to_yaml(&HEAD.map(str::to_owned), &self.0)
+        to_yaml(&HEADER.map(str::to_owned), &self.0)
     }
 
     pub fn to_json(&self) -> serde_json::Value {
@@ -42,31 +42,31 @@ impl Exported {
 pub fn export(hive: &Hive, names: &[String]) -> Result<Exported, Refusal> {
     let mut chosen: BTreeSet<String> = BTreeSet::new();
     for name in names {
-        chosen.extend(named(hive, name)?);
+        chosen.extend(find_objects(hive, name)?);
     }
-    let exporter = Exporter { hive, names: Names::of(hive) };
+    let exporter = Exporter { hive, names: NameIndex::of(hive) };
     let mut file = Entries::default();
     file.push(VERSION_FIELD, Tree::Text(API_VERSION.into()));
     if names.is_empty() {
-        file.push("scope", Tree::Text(WHOLE.into()));
+        file.push("scope", Tree::Text(SCOPE_CLUSTER.into()));
     }
     for (class, section) in CLASSES {
-        let is_wanted = |key: &&Key| match names.is_empty() {
+        let is_selected = |key: &&Key| match names.is_empty() {
             true => !is_core_group(hive, key.name()),
             false => chosen.contains(&join(class, key.name())),
         };
-        let wanted: Vec<&Key> = objects(hive, class).filter(is_wanted).collect();
-        file.push_filled(section, exporter.objects(class, wanted));
+        let selected: Vec<&Key> = objects(hive, class).filter(is_selected).collect();
+        file.push_non_empty(section, exporter.objects(class, selected));
     }
     Ok(Exported(file))
 }
 
 /// The paths of the objects of this name, or with this id.
-fn named(hive: &Hive, name: &str) -> Result<Vec<String>, Refusal> {
-    let is_it = |class: &str, key: &Key| equals(&name_of(class, key), name) || equals(key.name(), name);
+fn find_objects(hive: &Hive, name: &str) -> Result<Vec<String>, Refusal> {
+    let has_name = |class: &str, key: &Key| equals(&name_of(class, key), name) || equals(key.name(), name);
     let mut paths = Vec::new();
     for (class, _) in CLASSES {
-        for key in objects(hive, class).filter(|key| is_it(class, key)) {
+        for key in objects(hive, class).filter(|key| has_name(class, key)) {
             if is_core_group(hive, key.name()) {
                 let message = format!("{name:?} is a group of the cluster itself, which no file has");
                 return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate export"));
@@ -77,7 +77,7 @@ fn named(hive: &Hive, name: &str) -> Result<Vec<String>, Refusal> {
     if !paths.is_empty() {
         return Ok(paths);
     }
-    if let Some(resource) = objects(hive, keys::RESOURCES).find(|key| is_it(keys::RESOURCES, key)) {
+    if let Some(resource) = objects(hive, keys::RESOURCES).find(|key| has_name(keys::RESOURCES, key)) {
         let holds = |group: &&Key| list(group, keys::CONTAINS).iter().any(|id| id == resource.name());
         let group =
             objects(hive, keys::GROUPS).find(holds).map(|group| name_of(keys::GROUPS, group)).unwrap_or_default();
@@ -95,7 +95,7 @@ fn named(hive: &Hive, name: &str) -> Result<Vec<String>, Refusal> {
 
 struct Exporter<'a> {
     hive: &'a Hive,
-    names: Names,
+    names: NameIndex,
 }
 
 impl Exporter<'_> {
@@ -114,12 +114,12 @@ impl Exporter<'_> {
         let mut entries = Entries::default();
         let is_group = class == keys::GROUPS;
         for relation in relations::of_class(class).filter(|relation| !is_group || relation.value != keys::CONTAINS) {
-            entries.push_filled(relation.field, relation.tree(key.value(relation.value), &self.names));
+            entries.push_non_empty(relation.field, relation.tree(key.value(relation.value), &self.names));
         }
         if class == keys::FAULT_DOMAINS {
-            entries.push_filled("nodes", self.nodes_in(key.name()));
+            entries.push_non_empty("nodes", self.nodes_in(key.name()));
         }
-        properties(&mut entries, Known::of_object(self.hive, class, text(key, keys::TYPE)), key);
+        push_properties(&mut entries, PropertySchema::of_object(self.hive, class, text(key, keys::TYPE)), key);
         if is_group {
             let members = list(key, keys::CONTAINS).iter();
             let members = members.filter_map(|id| self.hive.key(&join(keys::RESOURCES, id))).collect();
@@ -137,17 +137,17 @@ impl Exporter<'_> {
     }
 }
 
-fn properties(entries: &mut Entries, known: Known<'_>, key: &Key) {
-    let (settings, secrets) = known.settings(key);
+fn push_properties(entries: &mut Entries, schema: PropertySchema<'_>, key: &Key) {
+    let (settings, secrets) = schema.settings(key);
     let (mut common, mut private) = (Entries::default(), Entries::default());
     for setting in settings {
-        let (tree, note) = write(setting.value, setting.found.expected);
+        let (tree, note) = write(setting.value, setting.resolved.expected);
         let section = if setting.is_private { &mut private } else { &mut common };
-        section.push_noted(setting.found.name, tree, note);
+        section.push_with_comment(setting.resolved.name, tree, note);
     }
     for name in secrets {
-        common.note(format!("{name} is a secret, which is not in this file"));
+        common.push_comment(format!("{name} is a secret, which is not in this file"));
     }
-    entries.push_filled("properties", Tree::Map(common));
-    entries.push_filled("privateProperties", Tree::Map(private));
+    entries.push_non_empty("properties", Tree::Map(common));
+    entries.push_non_empty("privateProperties", Tree::Map(private));
 }

@@ -1,8 +1,8 @@
 //! What values of the cluster database are in a file that are no properties: types, members, owners, dependencies.
 
-use crate::form::RULE_TYPES;
-use crate::stored::Names;
-use crate::tree::Tree;
+use crate::file_format::RULE_TYPES;
+use crate::stored::NameIndex;
+use crate::writer::Tree;
 use api::keys;
 use model::dependency::{parse, parse_all};
 use model::fold::fold;
@@ -16,15 +16,15 @@ pub(crate) struct Relation {
     pub(crate) value: &'static str,
     /// The key of a file.
     pub(crate) field: &'static str,
-    means: Means,
+    encoding: Encoding,
 }
 
 /// Ids are of objects of the class.
 #[derive(Clone, Copy)]
-enum Means {
+enum Encoding {
     /// `None`: what it is without being told.
-    Word(fn(u32) -> Option<String>),
-    Switch,
+    Enum(fn(u32) -> Option<String>),
+    Bool,
     Text,
     One(&'static str),
     Ordered(&'static str),
@@ -35,30 +35,30 @@ enum Means {
     OneOfEach(&'static str),
 }
 
-const fn relation(class: &'static str, value: &'static str, field: &'static str, means: Means) -> Relation {
-    Relation { class, value, field, means }
+const fn relation(class: &'static str, value: &'static str, field: &'static str, encoding: Encoding) -> Relation {
+    Relation { class, value, field, encoding }
 }
 
 /// In the order of a file.
 const RELATIONS: &[Relation] = &[
-    relation("", keys::QUORUM_RESOURCE, "witness", Means::One(keys::RESOURCES)),
-    relation(keys::NODES, keys::FAULT_DOMAIN_ID, "faultDomain", Means::One(keys::FAULT_DOMAINS)),
-    relation(keys::FAULT_DOMAINS, keys::FAULT_DOMAIN_TYPE, "type", Means::Word(domain_type)),
-    relation(keys::FAULT_DOMAINS, keys::PARENT_ID, "parent", Means::One(keys::FAULT_DOMAINS)),
-    relation(keys::GROUPS, keys::GROUP_TYPE, "type", Means::Word(type_of_group)),
-    relation(keys::GROUPS, keys::PREFERRED_OWNERS, "preferredOwners", Means::Ordered(keys::NODES)),
-    relation(keys::GROUPS, keys::DEPENDS_ON, "dependsOn", Means::All(keys::GROUPS)),
-    relation(keys::GROUPS, keys::DEPENDS_ON_SET, "dependsOnSet", Means::One(keys::GROUP_SETS)),
-    relation(keys::GROUPS, keys::CONTAINS, "resources", Means::Unordered(keys::RESOURCES)),
-    relation(keys::RESOURCES, keys::TYPE, "type", Means::Text),
-    relation(keys::RESOURCES, keys::POSSIBLE_OWNERS, "possibleOwners", Means::Unordered(keys::NODES)),
-    relation(keys::RESOURCES, keys::DEPENDS_ON, "dependsOn", Means::OneOfEach(keys::RESOURCES)),
-    relation(keys::GROUP_SETS, keys::CONTAINS, "groups", Means::Unordered(keys::GROUPS)),
-    relation(keys::GROUP_SETS, keys::DEPENDS_ON, "dependsOn", Means::All(keys::GROUP_SETS)),
-    relation(keys::GROUP_SETS, keys::DEPENDS_ON_REMOTE, "dependsOnRemote", Means::Unordered("")),
-    relation(keys::AFFINITY_RULES, keys::RULE_TYPE, "type", Means::Word(type_of_rule)),
-    relation(keys::AFFINITY_RULES, keys::CONTAINS, "groups", Means::Unordered(keys::GROUPS)),
-    relation(keys::AFFINITY_RULES, keys::ENABLED, "enabled", Means::Switch),
+    relation("", keys::QUORUM_RESOURCE, "witness", Encoding::One(keys::RESOURCES)),
+    relation(keys::NODES, keys::FAULT_DOMAIN_ID, "faultDomain", Encoding::One(keys::FAULT_DOMAINS)),
+    relation(keys::FAULT_DOMAINS, keys::FAULT_DOMAIN_TYPE, "type", Encoding::Enum(domain_type_name)),
+    relation(keys::FAULT_DOMAINS, keys::PARENT_ID, "parent", Encoding::One(keys::FAULT_DOMAINS)),
+    relation(keys::GROUPS, keys::GROUP_TYPE, "type", Encoding::Enum(group_type_name)),
+    relation(keys::GROUPS, keys::PREFERRED_OWNERS, "preferredOwners", Encoding::Ordered(keys::NODES)),
+    relation(keys::GROUPS, keys::DEPENDS_ON, "dependsOn", Encoding::All(keys::GROUPS)),
+    relation(keys::GROUPS, keys::DEPENDS_ON_SET, "dependsOnSet", Encoding::One(keys::GROUP_SETS)),
+    relation(keys::GROUPS, keys::CONTAINS, "resources", Encoding::Unordered(keys::RESOURCES)),
+    relation(keys::RESOURCES, keys::TYPE, "type", Encoding::Text),
+    relation(keys::RESOURCES, keys::POSSIBLE_OWNERS, "possibleOwners", Encoding::Unordered(keys::NODES)),
+    relation(keys::RESOURCES, keys::DEPENDS_ON, "dependsOn", Encoding::OneOfEach(keys::RESOURCES)),
+    relation(keys::GROUP_SETS, keys::CONTAINS, "groups", Encoding::Unordered(keys::GROUPS)),
+    relation(keys::GROUP_SETS, keys::DEPENDS_ON, "dependsOn", Encoding::All(keys::GROUP_SETS)),
+    relation(keys::GROUP_SETS, keys::DEPENDS_ON_REMOTE, "dependsOnRemote", Encoding::Unordered("")),
+    relation(keys::AFFINITY_RULES, keys::RULE_TYPE, "type", Encoding::Enum(rule_type_name)),
+    relation(keys::AFFINITY_RULES, keys::CONTAINS, "groups", Encoding::Unordered(keys::GROUPS)),
+    relation(keys::AFFINITY_RULES, keys::ENABLED, "enabled", Encoding::Bool),
 ];
 
 pub(crate) fn of_class(class: &str) -> impl Iterator<Item = &'static Relation> {
@@ -68,34 +68,36 @@ pub(crate) fn of_class(class: &str) -> impl Iterator<Item = &'static Relation> {
 impl Relation {
     /// The objects that a value names: their class and their ids.
     pub(crate) fn ids(&self, value: Option<&Value>) -> Option<(&'static str, Vec<String>)> {
-        let (class, ids) = match (self.means, value?) {
-            (Means::One(class), Value::Sz(id)) if !id.is_empty() => (class, vec![id.clone()]),
-            (Means::Ordered(class) | Means::Unordered(class), Value::MultiSz(ids)) => (class, ids.clone()),
-            (Means::All(class), Value::Sz(text)) => (class, parse_all(text, "provider").ok()?),
-            (Means::OneOfEach(class), Value::Sz(text)) => (class, parse(text).ok()?.providers().cloned().collect()),
+        let (class, ids) = match (self.encoding, value?) {
+            (Encoding::One(class), Value::Sz(id)) if !id.is_empty() => (class, vec![id.clone()]),
+            (Encoding::Ordered(class) | Encoding::Unordered(class), Value::MultiSz(ids)) => (class, ids.clone()),
+            (Encoding::All(class), Value::Sz(text)) => (class, parse_all(text, "provider").ok()?),
+            (Encoding::OneOfEach(class), Value::Sz(text)) => (class, parse(text).ok()?.providers().cloned().collect()),
             _ => return None,
         };
         (!class.is_empty()).then_some((class, ids))
     }
 
     /// An empty list where there is nothing to say.
-    pub(crate) fn tree(&self, value: Option<&Value>, names: &Names) -> Tree {
-        let nothing = Tree::List(Vec::new());
-        match (self.means, value) {
-            (Means::Word(word), Some(Value::Dword(number))) => word(*number).map_or(nothing, Tree::Text),
-            (Means::Switch, value) => Tree::Switch(matches!(value, Some(Value::Dword(number)) if *number != 0)),
-            (Means::Text, Some(Value::Sz(text))) => Tree::Text(text.clone()),
-            (Means::One(class), Some(Value::Sz(id))) if !id.is_empty() => Tree::Text(names.name(class, id).to_owned()),
-            (Means::Ordered(class), Some(Value::MultiSz(ids))) => {
+    pub(crate) fn tree(&self, value: Option<&Value>, names: &NameIndex) -> Tree {
+        let omitted = Tree::List(Vec::new());
+        match (self.encoding, value) {
+            (Encoding::Enum(name_of), Some(Value::Dword(number))) => name_of(*number).map_or(omitted, Tree::Text),
+            (Encoding::Bool, value) => Tree::Bool(matches!(value, Some(Value::Dword(number)) if *number != 0)),
+            (Encoding::Text, Some(Value::Sz(text))) => Tree::Text(text.clone()),
+            (Encoding::One(class), Some(Value::Sz(id))) if !id.is_empty() => {
+                Tree::Text(names.name(class, id).to_owned())
+            }
+            (Encoding::Ordered(class), Some(Value::MultiSz(ids))) => {
                 Tree::texts(ids.iter().map(|id| names.name(class, id)))
             }
-            (Means::Unordered(class), Some(Value::MultiSz(ids))) => Tree::texts(sorted(names, class, ids)),
-            (Means::All(class), Some(Value::Sz(text))) => {
-                Tree::texts(sorted(names, class, &parse_all(text, "provider").unwrap_or_default()))
+            (Encoding::Unordered(class), Some(Value::MultiSz(ids))) => Tree::texts(sorted_names(names, class, ids)),
+            (Encoding::All(class), Some(Value::Sz(text))) => {
+                Tree::texts(sorted_names(names, class, &parse_all(text, "provider").unwrap_or_default()))
             }
-            (Means::OneOfEach(class), Some(Value::Sz(text))) => {
+            (Encoding::OneOfEach(class), Some(Value::Sz(text))) => {
                 let sets = parse(text).map(|expression| expression.sets().to_vec()).unwrap_or_default();
-                let mut sets: Vec<Vec<String>> = sets.iter().map(|set| sorted(names, class, set)).collect();
+                let mut sets: Vec<Vec<String>> = sets.iter().map(|set| sorted_names(names, class, set)).collect();
                 sets.sort_by_cached_key(|set| set.iter().map(|name| fold(name)).collect::<Vec<_>>());
                 let tree = |mut set: Vec<String>| match set.len() {
                     1 => Tree::Text(set.remove(0)),
@@ -103,27 +105,27 @@ impl Relation {
                 };
                 Tree::List(sets.into_iter().map(tree).collect())
             }
-            _ => nothing,
+            _ => omitted,
         }
     }
 }
 
 /// The names of objects, in the order of names.
-fn sorted(names: &Names, class: &str, ids: &[String]) -> Vec<String> {
+fn sorted_names(names: &NameIndex, class: &str, ids: &[String]) -> Vec<String> {
     let mut found: Vec<String> = ids.iter().map(|id| names.name(class, id).to_owned()).collect();
     found.sort_by_cached_key(|name| fold(name));
     found
 }
 
-fn domain_type(number: u32) -> Option<String> {
-    DOMAIN_TYPES.iter().find(|(known, _)| *known == number).map(|(_, word)| (*word).to_owned())
+fn domain_type_name(number: u32) -> Option<String> {
+    DOMAIN_TYPES.iter().find(|(known, _)| *known == number).map(|(_, name)| (*name).to_owned())
 }
 
-fn type_of_group(number: u32) -> Option<String> {
+fn group_type_name(number: u32) -> Option<String> {
     let known = || group_type::TYPES.iter().find(|(known, _)| *known == number);
     (number != group_type::UNKNOWN).then(|| known().map_or_else(|| number.to_string(), |(_, name)| (*name).to_owned()))
 }
 
-fn type_of_rule(number: u32) -> Option<String> {
-    RULE_TYPES.get((number as usize).checked_sub(1)?).map(|word| (*word).to_owned())
+fn rule_type_name(number: u32) -> Option<String> {
+    RULE_TYPES.get((number as usize).checked_sub(1)?).map(|name| (*name).to_owned())
 }

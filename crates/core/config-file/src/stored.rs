@@ -1,7 +1,7 @@
 //! Reading what the cluster database has of objects.
 
 use api::history::name_of;
-use api::keys::{self, Place};
+use api::keys::{self, PathKind};
 use api::stored::group_of_resources;
 pub(crate) use api::stored::text;
 use model::dependency::{parse, parse_all};
@@ -25,7 +25,7 @@ pub(crate) fn dependencies(key: &Key) -> Vec<Vec<String>> {
 }
 
 /// Whatever the order, and however often.
-pub(crate) fn normal(sets: &[Vec<String>]) -> BTreeSet<BTreeSet<&str>> {
+pub(crate) fn normalize(sets: &[Vec<String>]) -> BTreeSet<BTreeSet<&str>> {
     let filled = sets.iter().filter(|set| !set.is_empty());
     filled.map(|set| set.iter().map(String::as_str).collect()).collect()
 }
@@ -58,8 +58,8 @@ pub(crate) fn kind_of(class: &str) -> ObjectKind {
 
 /// The class and the key of an object by its path; the root has neither.
 pub(crate) fn class_and_key(path: &str) -> (&'static str, &str) {
-    match keys::place(path) {
-        Place::Object { class, key } => (class, key),
+    match keys::classify_path(path) {
+        PathKind::Object { class, key } => (class, key),
         _ => ("", ""),
     }
 }
@@ -86,17 +86,17 @@ pub(crate) fn groups_of_resources(hive: &Hive) -> BTreeMap<String, String> {
 
 /// Which object has which name. Ids stand for the keys of objects.
 #[derive(Default)]
-pub(crate) struct Names(BTreeMap<&'static str, OfClass>);
+pub(crate) struct NameIndex(BTreeMap<&'static str, ClassIndex>);
 
 #[derive(Default)]
-struct OfClass {
+struct ClassIndex {
     ids: BTreeMap<Folded, String>,
     names: BTreeMap<String, String>,
 }
 
-impl Names {
-    pub(crate) fn of(hive: &Hive) -> Names {
-        let mut names = Names::default();
+impl NameIndex {
+    pub(crate) fn of(hive: &Hive) -> NameIndex {
+        let mut names = NameIndex::default();
         for class in keys::CLASSES {
             for key in objects(hive, class) {
                 names.insert(class, key.name(), &name_of(class, key));
@@ -106,15 +106,15 @@ impl Names {
     }
 
     pub(crate) fn insert(&mut self, class: &'static str, id: &str, name: &str) {
-        let of_class = self.0.entry(class).or_default();
-        of_class.ids.insert(fold(name), id.into());
-        of_class.names.insert(id.into(), name.into());
+        let index = self.0.entry(class).or_default();
+        index.ids.insert(fold(name), id.into());
+        index.names.insert(id.into(), name.into());
     }
 
     pub(crate) fn remove(&mut self, class: &str, id: &str) {
-        let Some(of_class) = self.0.get_mut(class) else { return };
-        if let Some(name) = of_class.names.remove(id) {
-            of_class.ids.remove(&fold(&name));
+        let Some(index) = self.0.get_mut(class) else { return };
+        if let Some(name) = index.names.remove(id) {
+            index.ids.remove(&fold(&name));
         }
     }
 
@@ -124,15 +124,15 @@ impl Names {
 
     /// The id itself where there is no such object.
     pub(crate) fn name<'a>(&'a self, class: &str, id: &'a str) -> &'a str {
-        self.0.get(class).and_then(|of_class| of_class.names.get(id)).map_or(id, String::as_str)
+        self.0.get(class).and_then(|index| index.names.get(id)).map_or(id, String::as_str)
     }
 
-    pub(crate) fn near(&self, class: &str, name: &str) -> Option<&str> {
+    pub(crate) fn suggest(&self, class: &str, name: &str) -> Option<&str> {
         near_name(name, self.all(class))
     }
 
     /// In the order of their ids.
     pub(crate) fn all(&self, class: &str) -> impl Iterator<Item = &str> {
-        self.0.get(class).into_iter().flat_map(|of_class| of_class.names.values()).map(String::as_str)
+        self.0.get(class).into_iter().flat_map(|index| index.names.values()).map(String::as_str)
     }
 }

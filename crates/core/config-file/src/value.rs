@@ -3,12 +3,12 @@
 //! What a scalar means follows from the table of properties: `yes` is 1 of a switch and itself of a text, a number may have quotes, and a time its
 //! unit. Where no table knows the property, a value may name its type: `{binary: 01ff}`.
 
-use crate::problem::Problem;
-use crate::settings::Expected;
-use crate::tree::{Entries, Tree};
-use crate::yaml::{Content, Node};
+use crate::error::ConfigFileError;
+use crate::properties::ExpectedType;
+use crate::writer::{Entries, Tree};
+use crate::yaml_parser::{Content, Node};
 use model::name::shorten;
-use model::property::{self, Property, Syntax, number_word, numbers_of, read_number};
+use model::property::{self, Property, Syntax, describe_range, parse_number, value_label};
 use model::{Value, from_hex, to_hex};
 
 /// By the names that a file gives them.
@@ -24,38 +24,39 @@ const TYPES: &[(&str, Syntax)] = &[
 /// `present` is the value that the property has now. `None`: back to its default.
 pub(crate) fn read(
     name: &str,
-    expected: Expected,
-    present: Option<&Value>,
+    expected: ExpectedType,
+    current: Option<&Value>,
     node: &Node,
-) -> Result<Option<Value>, Problem> {
+) -> Result<Option<Value>, ConfigFileError> {
     if node.is_null() {
         return Ok(None);
     }
     let value = match (&node.content, expected) {
         (Content::Map(entries), _) => {
-            let named = entries.iter().find_map(|(key, value)| Some((syntax_named(&key.text)?, value)));
+            let named = entries.iter().find_map(|(key, value)| Some((syntax_by_name(&key.text)?, value)));
             let (syntax, value) = named.filter(|_| entries.len() == 1).ok_or_else(|| {
                 let message = format!("{name} has a value, or one with its type, as {{binary: 01ff}}");
-                Problem::new(node.position, message)
+                ConfigFileError::new(node.position, message)
             })?;
-            of_syntax(name, syntax, None, value)?
+            parse_as(name, syntax, None, value)?
         }
-        (_, Expected::Row(row)) => of_syntax(name, row.syntax, Some(row), node)?,
-        (Content::List(_), _) => of_syntax(name, Syntax::MultiSz, None, node)?,
-        (Content::Scalar { text, .. }, Expected::Text) => Value::Sz(text.clone()),
-        (Content::Scalar { text, is_plain }, Expected::Any) => {
+        (_, ExpectedType::Row(row)) => parse_as(name, row.syntax, Some(row), node)?,
+        (Content::List(_), _) => parse_as(name, Syntax::MultiSz, None, node)?,
+        (Content::Scalar { text, .. }, ExpectedType::Text) => Value::Sz(text.clone()),
+        (Content::Scalar { text, is_plain }, ExpectedType::Any) => {
             let is_number = *is_plain && text.parse::<u32>().is_ok_and(|number| number.to_string() == *text);
-            let otherwise = if is_number { Syntax::Dword } else { Syntax::Sz };
-            of_syntax(name, present.map_or(otherwise, syntax_of), None, node)?
+            let inferred = if is_number { Syntax::Dword } else { Syntax::Sz };
+            parse_as(name, current.map_or(inferred, syntax_of), None, node)?
         }
     };
-    if let Expected::Row(row) = expected {
-        property::check(row, &value).map_err(|refused| Problem::new(node.position, refused.message.to_string()))?;
+    if let ExpectedType::Row(row) = expected {
+        property::check(row, &value)
+            .map_err(|refused| ConfigFileError::new(node.position, refused.message.to_string()))?;
     }
     Ok(Some(value))
 }
 
-fn syntax_named(written: &str) -> Option<Syntax> {
+fn syntax_by_name(written: &str) -> Option<Syntax> {
     TYPES.iter().find(|(name, _)| name.eq_ignore_ascii_case(written)).map(|(_, syntax)| *syntax)
 }
 
@@ -70,26 +71,26 @@ fn syntax_of(value: &Value) -> Syntax {
     }
 }
 
-fn of_syntax(name: &str, syntax: Syntax, row: Option<&Property>, node: &Node) -> Result<Value, Problem> {
-    let problem = |what: String| Problem::new(node.position, format!("{name} takes {what}"));
+fn parse_as(name: &str, syntax: Syntax, row: Option<&Property>, node: &Node) -> Result<Value, ConfigFileError> {
+    let error = |what: String| ConfigFileError::new(node.position, format!("{name} takes {what}"));
     let text = match &node.content {
         Content::Scalar { text, .. } => text,
         Content::List(items) if syntax == Syntax::MultiSz => {
             let text = |item: &Node| match &item.content {
                 Content::Scalar { text, .. } if !item.is_null() => Ok(text.clone()),
-                _ => Err(Problem::new(item.position, format!("{name} takes a list of texts"))),
+                _ => Err(ConfigFileError::new(item.position, format!("{name} takes a list of texts"))),
             };
             return items.iter().map(|item| text(item)).collect::<Result<_, _>>().map(Value::MultiSz);
         }
-        Content::List(_) => return Err(problem("one value, and this is a list".into())),
-        Content::Map(_) => return Err(problem("a value, and this is a mapping".into())),
+        Content::List(_) => return Err(error("one value, and this is a list".into())),
+        Content::Map(_) => return Err(error("a value, and this is a mapping".into())),
     };
-    let number = |most: u64, bits: &str| {
-        let number = read_number(text, row)
-            .ok_or_else(|| problem(format!("{}, and not {:?}", numbers_of(row), shorten(text))))?;
-        match number <= most {
+    let number = |max: u64, bits: &str| {
+        let number = parse_number(text, row)
+            .ok_or_else(|| error(format!("{}, and not {:?}", describe_range(row), shorten(text))))?;
+        match number <= max {
             true => Ok(number),
-            false => Err(problem(format!("a number of {bits} bits, and {} is larger", shorten(text)))),
+            false => Err(error(format!("a number of {bits} bits, and {} is larger", shorten(text)))),
         }
     };
     Ok(match syntax {
@@ -99,22 +100,22 @@ fn of_syntax(name: &str, syntax: Syntax, row: Option<&Property>, node: &Node) ->
         Syntax::Qword | Syntax::FileTime => Value::Qword(number(u64::MAX, "64")?),
         // On the command line commas separate; in a file they would be a part of the one text.
         Syntax::MultiSz if text.contains(',') => {
-            return Err(problem("a list, one text a line behind a hyphen; a comma does not separate here".into()));
+            return Err(error("a list, one text a line behind a hyphen; a comma does not separate here".into()));
         }
         Syntax::MultiSz if text.is_empty() => Value::MultiSz(Vec::new()),
         Syntax::MultiSz => Value::MultiSz(vec![text.clone()]),
         Syntax::Binary | Syntax::SecurityDescriptor => {
             let digits: String = text.chars().filter(|c| !c.is_whitespace()).collect();
-            let bytes = from_hex(&digits).ok_or_else(|| problem("bytes in hexadecimal, as 01ff".into()))?;
+            let bytes = from_hex(&digits).ok_or_else(|| error("bytes in hexadecimal, as 01ff".into()))?;
             Value::Binary(bytes.into())
         }
     })
 }
 
 /// As [`read`] takes it, and what it means where a table has a word for it.
-pub(crate) fn write(value: &Value, expected: Expected) -> (Tree, String) {
+pub(crate) fn write(value: &Value, expected: ExpectedType) -> (Tree, String) {
     let row = match expected {
-        Expected::Row(row) if row.syntax.value_type_name() == value.type_name() => Some(row),
+        ExpectedType::Row(row) if row.syntax.value_type_name() == value.type_name() => Some(row),
         _ => None,
     };
     let tree = match (value, expected) {
@@ -123,22 +124,22 @@ pub(crate) fn write(value: &Value, expected: Expected) -> (Tree, String) {
         (Value::Qword(number), _) if row.is_some() => Tree::Number(*number),
         (Value::Binary(bytes), _) if row.is_some() => Tree::Text(to_hex(bytes)),
         (Value::ExpandSz(text), _) if row.is_some() => Tree::Text(text.clone()),
-        (Value::Dword(number), Expected::Any) => Tree::Number((*number).into()),
-        (Value::Sz(text), Expected::Any | Expected::Text) => Tree::Text(text.clone()),
+        (Value::Dword(number), ExpectedType::Any) => Tree::Number((*number).into()),
+        (Value::Sz(text), ExpectedType::Any | ExpectedType::Text) => Tree::Text(text.clone()),
         (Value::Sz(text), _) if row.is_some() => Tree::Text(text.clone()),
-        (Value::MultiSz(list), Expected::Any | Expected::Text) => Tree::texts(list),
+        (Value::MultiSz(list), ExpectedType::Any | ExpectedType::Text) => Tree::texts(list),
         (Value::MultiSz(list), _) if row.is_some() => Tree::texts(list),
-        (value, _) => typed(value),
+        (value, _) => with_explicit_type(value),
     };
     let number = match value {
         Value::Dword(number) => Some(u64::from(*number)),
         Value::Qword(number) => Some(*number),
         _ => None,
     };
-    (tree, row.zip(number).map(|(row, number)| number_word(row, number)).unwrap_or_default().to_owned())
+    (tree, row.zip(number).map(|(row, number)| value_label(row, number)).unwrap_or_default().to_owned())
 }
 
-fn typed(value: &Value) -> Tree {
+fn with_explicit_type(value: &Value) -> Tree {
     let syntax = syntax_of(value);
     let content = match value {
         Value::Sz(text) | Value::ExpandSz(text) => Tree::Text(text.clone()),
@@ -158,18 +159,18 @@ mod tests {
     use super::*;
     use model::ObjectKind;
 
-    fn row(kind: ObjectKind, name: &str) -> Expected {
-        Expected::Row(property::find(property::table(kind), name).expect("a property"))
+    fn row(kind: ObjectKind, name: &str) -> ExpectedType {
+        ExpectedType::Row(property::find(property::table(kind), name).expect("a property"))
     }
 
-    fn value(expected: Expected, present: Option<&Value>, written: &str) -> Result<Option<Value>, String> {
-        let node = crate::yaml::read(&format!("- {written}")).expect("it is YAML").expect("something");
+    fn value(expected: ExpectedType, current: Option<&Value>, written: &str) -> Result<Option<Value>, String> {
+        let node = crate::yaml_parser::read(&format!("- {written}")).expect("it is YAML").expect("something");
         let Content::List(items) = &node.content else { panic!("{node:?}") };
-        read("P", expected, present, &items[0]).map_err(|problem| problem.message)
+        read("P", expected, current, &items[0]).map_err(|error| error.message)
     }
 
     #[test]
-    fn a_number_is_read_as_its_table_has_it() {
+    fn numbers_are_parsed_by_property_table() {
         let group = |name: &str, written: &str| value(row(ObjectKind::Group, name), None, written);
         for written in ["1", "\"1\"", "' 1 '", "0x1", "yes", "on", "True"] {
             assert_eq!(group("LockedFromMoving", written), Ok(Some(Value::Dword(1))), "{written}");
@@ -186,10 +187,11 @@ mod tests {
     }
 
     #[test]
-    fn a_text_is_what_was_written() {
+    fn strings_are_taken_literally() {
         let text = |written: &str| value(row(ObjectKind::Group, "Description"), None, written);
-        for (written, meant) in [("yes", "yes"), ("1.10", "1.10"), ("'007'", "007"), ("a, b", "a, b"), ("\"\"", "")] {
-            assert_eq!(text(written), Ok(Some(Value::Sz(meant.into()))), "{written}");
+        for (written, expected) in [("yes", "yes"), ("1.10", "1.10"), ("'007'", "007"), ("a, b", "a, b"), ("\"\"", "")]
+        {
+            assert_eq!(text(written), Ok(Some(Value::Sz(expected.into()))), "{written}");
         }
         let classes = |written: &str| value(row(ObjectKind::Group, "AntiAffinityClassNames"), None, written);
         assert_eq!(classes("[a, 1]"), Ok(Some(Value::MultiSz(vec!["a".into(), "1".into()]))));
@@ -198,19 +200,19 @@ mod tests {
     }
 
     #[test]
-    fn what_no_table_knows_keeps_its_type() {
-        let any = |present: Option<&Value>, written: &str| value(Expected::Any, present, written);
+    fn unknown_property_keeps_its_type() {
+        let any = |current: Option<&Value>, written: &str| value(ExpectedType::Any, current, written);
         assert_eq!(any(None, "80"), Ok(Some(Value::Dword(80))));
         assert_eq!(any(None, "\"80\""), Ok(Some(Value::Sz("80".into()))));
         assert_eq!(any(None, "007"), Ok(Some(Value::Sz("007".into()))));
         assert_eq!(any(Some(&Value::Sz("79".into())), "80"), Ok(Some(Value::Sz("80".into()))));
         assert_eq!(any(None, "{binary: 01 ff}"), Ok(Some(Value::Binary(vec![1, 255].into()))));
         assert!(any(None, "{colour: red}").is_err());
-        assert_eq!(value(Expected::Text, None, "80"), Ok(Some(Value::Sz("80".into()))));
+        assert_eq!(value(ExpectedType::Text, None, "80"), Ok(Some(Value::Sz("80".into()))));
     }
 
     #[test]
-    fn every_value_is_read_as_it_was_written() {
+    fn values_round_trip() {
         let values = [
             Value::Sz("80".into()),
             Value::Sz("a, [b]".into()),
@@ -222,11 +224,11 @@ mod tests {
             Value::MultiSz(vec!["a".into(), "1".into()]),
             Value::MultiSz(Vec::new()),
         ];
-        for expected in [Expected::Any, Expected::Text] {
+        for expected in [ExpectedType::Any, ExpectedType::Text] {
             for written in &values {
                 let mut entries = Entries::default();
                 entries.push("list", Tree::List(vec![write(written, expected).0]));
-                let yaml = crate::tree::to_yaml(&[], &entries);
+                let yaml = crate::writer::to_yaml(&[], &entries);
                 let written_as = yaml.trim_start_matches("list:\n  - ").trim_end();
                 assert_eq!(value(expected, None, written_as), Ok(Some(written.clone())), "{expected:?} {yaml}");
             }

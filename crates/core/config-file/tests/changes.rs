@@ -3,10 +3,10 @@
 use api::command::{Command, GroupCommand, PropertyChange, PropertyScope, Transaction};
 use api::history::Change;
 use cluster_state::State;
-use config_file::{Teller, difference, export, steps, undone, wanted};
+use config_file::{DiffFormatter, desired_config, difference, export, plan_steps, revert_change};
 use model::{Guid, Hive, NodeId, Refusal, Value};
 use proptest::prelude::*;
-use state_fixture::{apply, done, joined};
+use state_fixture::{apply, apply_ok, joined};
 use std::fmt::Write;
 
 struct Cluster {
@@ -21,32 +21,33 @@ impl Cluster {
 
     /// Answers how many steps it took.
     fn apply(&mut self, text: &str, prune: bool) -> Result<usize, String> {
-        let present = self.state.hive().clone();
-        let file = wanted(&present, text, prune, &mut new_ids(&mut self.ids)).map_err(|problem| problem.to_string())?;
-        self.reach(&file.hive).map_err(|refusal| refusal.message)
+        let current = self.state.hive().clone();
+        let file = desired_config(&current, text, prune, &mut new_ids(&mut self.ids))
+            .map_err(|problem| problem.to_string())?;
+        self.converge_to(&file.hive).map_err(|refusal| refusal.message)
     }
 
     /// All or nothing, and then everything is as it was wanted.
-    fn reach(&mut self, target: &Hive) -> Result<usize, Refusal> {
+    fn converge_to(&mut self, target: &Hive) -> Result<usize, Refusal> {
         let before = self.state.hive().clone();
-        let found = steps(&before, target, NodeId(1), &mut new_ids(&mut self.ids));
-        let count = found.len();
+        let planned = plan_steps(&before, target, NodeId(1), &mut new_ids(&mut self.ids));
+        let count = planned.len();
         if count > 0 {
-            let steps = found.into_iter().map(|step| step.command).collect();
+            let steps = planned.into_iter().map(|step| step.command).collect();
             let outcome = apply(&mut self.state, Command::Transaction(Transaction { steps, seen: None }));
             if let Some(Err(refusal)) = outcome.reply {
                 assert_eq!(self.state.hive(), &before, "a refusal changes nothing: {refusal}");
                 return Err(refusal);
             }
         }
-        let left = difference(self.state.hive(), target);
-        let told = Teller::new(target).tell(&left);
-        assert!(told.is_empty(), "not as it was wanted: {told:#?}");
+        let remaining = difference(self.state.hive(), target);
+        let diffs = DiffFormatter::new(target).describe(&remaining);
+        assert!(diffs.is_empty(), "not as it was wanted: {diffs:#?}");
         Ok(count)
     }
 
     #[track_caller]
-    fn done(&mut self, text: &str, prune: bool) {
+    fn must_apply(&mut self, text: &str, prune: bool) {
         if let Err(why) = self.apply(text, prune) {
             panic!("{why}:\n{text}");
         }
@@ -61,8 +62,8 @@ impl Cluster {
     }
 
     fn revert(&mut self, number: u64) -> Result<usize, Refusal> {
-        let target = undone(self.state.hive(), &self.changes(), number, &mut new_ids(&mut self.ids))?;
-        self.reach(&target)
+        let target = revert_change(self.state.hive(), &self.changes(), number, &mut new_ids(&mut self.ids))?;
+        self.converge_to(&target)
     }
 }
 
@@ -105,14 +106,14 @@ affinityRules:
 "#;
 
 #[test]
-fn a_file_is_applied_once_and_comes_back_from_an_export() {
+fn apply_is_idempotent_and_export_round_trips() {
     let mut cluster = Cluster::new();
-    cluster.done(FILE, false);
+    cluster.must_apply(FILE, false);
     assert_eq!(cluster.apply(FILE, false), Ok(0));
     let exported = cluster.export();
     assert_eq!(cluster.apply(&exported, true), Ok(0), "{exported}");
     let mut other = Cluster::new();
-    other.done(&exported, true);
+    other.must_apply(&exported, true);
     assert_eq!(other.export(), exported);
     for expected in ["Rack 1:\n", "  page:\n", "- [a, b]\n", "AutoFailbackType: 1  # allow\n", "enabled: true\n"] {
         assert!(exported.contains(expected), "{expected:?} is missing in\n{exported}");
@@ -121,14 +122,14 @@ fn a_file_is_applied_once_and_comes_back_from_an_export() {
 }
 
 #[test]
-fn one_group_can_be_copied_alone() {
+fn single_group_can_be_exported_and_applied() {
     let mut cluster = Cluster::new();
-    cluster.done(FILE, false);
+    cluster.must_apply(FILE, false);
     let web = export(cluster.state.hive(), &["web".into()]).expect("there is one").to_yaml();
     assert!(web.contains("Web:") && !web.contains("DB:") && !web.contains("scope"), "{web}");
     let mut other = Cluster::new();
     assert!(other.apply(&web, false).is_err_and(|why| why.contains("there is no group \"DB\"")));
-    other.done(&web.replace("- DB", ""), false);
+    other.must_apply(&web.replace("- DB", ""), false);
     let refused = |name: &str| export(cluster.state.hive(), &[name.into()]).map(drop).expect_err(name);
     assert_eq!(refused("page").next, "quorate export Web");
     assert_eq!(refused("Wep").next, "quorate export Web");
@@ -136,40 +137,40 @@ fn one_group_can_be_copied_alone() {
 }
 
 #[test]
-fn pruning_takes_what_the_file_does_not_have_of_its_own_scope() {
+fn prune_deletes_only_within_file_scope() {
     let mut cluster = Cluster::new();
-    cluster.done(FILE, false);
+    cluster.must_apply(FILE, false);
     let web = "apiVersion: quorate/v1\ngroups: {Web: {resources: {a: {type: Generic Application}}}}\n";
     // Nothing is said of the rest, so it stays.
     assert_eq!(cluster.apply(web, false), Ok(0));
-    cluster.done(web, true);
+    cluster.must_apply(web, true);
     let exported = cluster.export();
     assert!(exported.contains("      base:\n") && exported.contains("      a:\n"), "{exported}");
     assert!(!exported.contains("page:") && !exported.contains("/bin/a"), "{exported}");
-    cluster.done(&format!("scope: cluster\n{web}"), true);
+    cluster.must_apply(&format!("scope: cluster\n{web}"), true);
     assert!(!cluster.export().contains("DB"), "{}", cluster.export());
 }
 
 #[test]
-fn a_resource_goes_to_the_group_in_which_the_file_has_it() {
+fn resource_moves_to_group_named_in_file() {
     let mut cluster = Cluster::new();
-    cluster.done(FILE, false);
+    cluster.must_apply(FILE, false);
     let text = "apiVersion: quorate/v1\ngroups:\n  Web: {resources: {base: {dependsOn: [a]}}}\n  Spare: {resources: {page: }}\n";
     assert!(cluster.apply(text, false).is_err_and(|why| why.contains("group")), "page needs what stays behind");
-    cluster.done(&text.replace("{page: }", "{page: {dependsOn: }}"), false);
+    cluster.must_apply(&text.replace("{page: }", "{page: {dependsOn: }}"), false);
     let exported = cluster.export();
     let (web, spare) = (exported.find("\n  Web:").expect("Web"), exported.find("\n  Spare:").expect("Spare"));
-    let place = |name: &str| exported.find(name).expect("it is there");
-    assert!(place("      base:") > web && place("      page:") > spare, "{exported}");
+    let offset_of = |name: &str| exported.find(name).expect("it is there");
+    assert!(offset_of("      base:") > web && offset_of("      page:") > spare, "{exported}");
 }
 
 #[test]
-fn what_was_built_on_a_change_is_named_when_it_is_taken_back() {
+fn revert_names_conflicting_later_change() {
     let mut cluster = Cluster::new();
     let groups = |text: &str| format!("apiVersion: quorate/v1\ngroups: {text}\n");
-    cluster.done(&groups("{Web: }"), false);
-    cluster.done(&groups("{Web: {properties: {Priority: 1000}}}"), false);
-    cluster.done(&groups("{Web: {properties: {Priority: 3000, Description: x}}, DB: {dependsOn: Web}}"), false);
+    cluster.must_apply(&groups("{Web: }"), false);
+    cluster.must_apply(&groups("{Web: {properties: {Priority: 1000}}}"), false);
+    cluster.must_apply(&groups("{Web: {properties: {Priority: 3000, Description: x}}, DB: {dependsOn: Web}}"), false);
     let refusal = cluster.revert(2).expect_err("it was changed again");
     assert!(refusal.message.contains("Priority") && refusal.next == "quorate revert 3", "{refusal:?}");
     let refusal = cluster.revert(1).expect_err("a group depends on it");
@@ -186,18 +187,18 @@ fn what_was_built_on_a_change_is_named_when_it_is_taken_back() {
 
 /// Such a change is not shown, so a user could not be told to take it back first.
 #[test]
-fn a_property_that_is_set_to_its_default_is_no_change_to_build_on() {
+fn setting_a_default_does_not_block_revert() {
     let mut cluster = Cluster::new();
-    cluster.done("apiVersion: quorate/v1\ngroups: {Web: }\n", false);
+    cluster.must_apply("apiVersion: quorate/v1\ngroups: {Web: }\n", false);
     let priority = |value| {
         let changes = vec![PropertyChange { name: "Priority".into(), value: Some(Value::Dword(value)) }];
         Command::Group(GroupCommand::SetProperties { group: "Web".into(), scope: PropertyScope::Common, changes })
     };
-    done(&mut cluster.state, priority(2_000));
+    apply_ok(&mut cluster.state, priority(2_000));
     let set = cluster.changes().pop().expect("it is recorded");
     assert_eq!(set.number, 2);
-    assert!(Teller::new(cluster.state.hive()).tell(&set.objects).is_empty());
-    done(&mut cluster.state, priority(3_000));
+    assert!(DiffFormatter::new(cluster.state.hive()).describe(&set.objects).is_empty());
+    apply_ok(&mut cluster.state, priority(3_000));
     assert_eq!(cluster.revert(1).expect_err("it was changed").next, "quorate revert 3");
     cluster.revert(3).expect("nothing was built on it");
     cluster.revert(1).expect("the rest is as it was");
@@ -205,20 +206,20 @@ fn a_property_that_is_set_to_its_default_is_no_change_to_build_on() {
 }
 
 #[test]
-fn changes_are_told_in_the_order_of_names() {
+fn diff_is_sorted_by_name() {
     let mut cluster = Cluster::new();
     let names = ["e", "b", "d", "a", "c"]
         .map(|name| format!("{name}: {{resources: {{r{name}: {{type: Generic Application}}}}}}"));
-    cluster.done(&format!("apiVersion: quorate/v1\ngroups: {{{}}}\n", names.join(", ")), false);
-    let made = cluster.changes().pop().expect("it is recorded");
-    let told = Teller::new(cluster.state.hive()).tell(&made.objects);
-    let told: Vec<&str> = told.iter().map(|told| told.name.as_str()).collect();
-    assert_eq!(told, ["a", "b", "c", "d", "e", "ra", "rb", "rc", "rd", "re"]);
+    cluster.must_apply(&format!("apiVersion: quorate/v1\ngroups: {{{}}}\n", names.join(", ")), false);
+    let change = cluster.changes().pop().expect("it is recorded");
+    let diffs = DiffFormatter::new(cluster.state.hive()).describe(&change.objects);
+    let diffs: Vec<&str> = diffs.iter().map(|diffs| diffs.name.as_str()).collect();
+    assert_eq!(diffs, ["a", "b", "c", "d", "e", "ra", "rb", "rc", "rd", "re"]);
 }
 
 /// Objects by numbers; a file names them so that what cannot be changed follows from the name.
 #[derive(Clone, Debug)]
-struct Plan {
+struct GeneratedConfig {
     groups: Vec<Option<Group>>,
     /// The group of each resource, and those before it on which it depends.
     resources: Vec<(Option<usize>, u8, bool)>,
@@ -242,7 +243,7 @@ struct Group {
 const GROUPS: usize = 3;
 const RULES: [&str; 4] = ["same-fault-domain", "same-node", "different-fault-domain", "different-node"];
 
-fn plan() -> impl Strategy<Value = Plan> {
+fn any_config() -> impl Strategy<Value = GeneratedConfig> {
     let group = (prop::option::of(0_u32..4999), "[a-z:# ]{0,4}", any::<u8>())
         .prop_map(|(priority, description, after)| Group { priority, description, after });
     (
@@ -253,7 +254,7 @@ fn plan() -> impl Strategy<Value = Plan> {
         prop::collection::vec(prop::option::of((0..RULES.len(), any::<u8>(), any::<bool>())), 2),
         prop::collection::vec(prop::option::of(0..2_usize), 3),
     )
-        .prop_map(|(groups, resources, sets, (has_order, is_global), rules, domains)| Plan {
+        .prop_map(|(groups, resources, sets, (has_order, is_global), rules, domains)| GeneratedConfig {
             groups,
             resources,
             sets,
@@ -264,15 +265,15 @@ fn plan() -> impl Strategy<Value = Plan> {
         })
 }
 
-impl Plan {
+impl GeneratedConfig {
     fn text(&self) -> String {
         let mut text = String::from("apiVersion: quorate/v1\nscope: cluster\nfaultDomains:\n");
         let list = |names: Vec<String>| names.join(", ");
-        for (domain, facts) in ["type: site", "type: rack, parent: D0"].iter().enumerate() {
+        for (domain, attributes) in ["type: site", "type: rack, parent: D0"].iter().enumerate() {
             let nodes = (0..3).filter(|node| self.domains[*node] == Some(domain));
             let _ = writeln!(
                 text,
-                "  D{domain}: {{{facts}, nodes: [{}]}}",
+                "  D{domain}: {{{attributes}, nodes: [{}]}}",
                 list(nodes.map(|node| format!("n{}", node + 1)).collect())
             );
         }
@@ -288,11 +289,12 @@ impl Plan {
             let priority = group.priority.map(|priority| format!("Priority: {priority}, ")).unwrap_or_default();
             let _ =
                 writeln!(text, "    properties: {{{priority}Description: {:?}}}\n    resources:", group.description);
-            for (resource, (home, after, is_choice)) in self.resources.iter().enumerate() {
-                if *home != Some(number) {
+            for (resource, (group_index, after, is_choice)) in self.resources.iter().enumerate() {
+                if *group_index != Some(number) {
                     continue;
                 }
-                let before = (0..resource).filter(|other| after >> other & 1 == 1 && self.resources[*other].0 == *home);
+                let before =
+                    (0..resource).filter(|other| after >> other & 1 == 1 && self.resources[*other].0 == *group_index);
                 let before = list(before.map(|other| format!("R{other}")).collect());
                 let before = if *is_choice && !before.is_empty() { format!("[{before}]") } else { before };
                 let _ = writeln!(text, "      R{resource}: {{type: Generic Application, dependsOn: [{before}]}}");
@@ -328,7 +330,7 @@ proptest! {
 
     /// What an empty cluster takes, every cluster takes, whatever it had before.
     #[test]
-    fn every_configuration_is_reached_from_every_other(first in plan(), second in plan()) {
+    fn any_configuration_is_reachable_from_any_other(first in any_config(), second in any_config()) {
         let mut cluster = Cluster::new();
         if cluster.apply(&first.text(), true).is_err() {
             return Ok(());
@@ -341,12 +343,12 @@ proptest! {
             return Ok(());
         }
         let number = cluster.state.history().latest();
-        cluster.done(&second.text(), true);
+        cluster.must_apply(&second.text(), true);
         let exported = cluster.export();
         prop_assert_eq!(&exported, &other.export());
         prop_assert_eq!(cluster.apply(&exported, true), Ok(0));
         let mut copy = Cluster::new();
-        copy.done(&exported, true);
+        copy.must_apply(&exported, true);
         prop_assert_eq!(&copy.export(), &exported);
         // Taking it back leads to what was there before.
         if cluster.state.history().latest() > number {

@@ -14,31 +14,31 @@ pub struct Beat {
     pub to: VoterId,
     pub term: u64,
     pub commit: u64,
-    pub is_answer: bool,
+    pub is_response: bool,
     /// The sender's boot clock, so that one which somebody has recorded counts no second time. Set by who sends it.
     pub sent: BootTime,
 }
 
 /// `Message::kind` of a heartbeat and of its answer (`convert`).
 const HEARTBEAT: u32 = 8;
-const ANSWER: u32 = 9;
+const HEARTBEAT_RESPONSE: u32 = 9;
 
 impl Beat {
     /// `None` if the message says more than a beat can: it asks for a read index, for example.
-    pub fn of(message: &Message) -> Option<Beat> {
+    pub fn from_message(message: &Message) -> Option<Beat> {
         let Message { kind, from, to, term, commit, .. } = *message;
-        if kind != HEARTBEAT && kind != ANSWER {
+        if kind != HEARTBEAT && kind != HEARTBEAT_RESPONSE {
             return None;
         }
         let (from, to) = (VoterId::from_u64(from), VoterId::from_u64(to));
-        let beat = Beat { from, to, term, commit, is_answer: kind == ANSWER, sent: BootTime(0) };
+        let beat = Beat { from, to, term, commit, is_response: kind == HEARTBEAT_RESPONSE, sent: BootTime(0) };
         (Message::from(beat) == *message).then_some(beat)
     }
 }
 
 impl From<Beat> for Message {
-    fn from(Beat { from, to, term, commit, is_answer, .. }: Beat) -> Message {
-        let kind = if is_answer { ANSWER } else { HEARTBEAT };
+    fn from(Beat { from, to, term, commit, is_response, .. }: Beat) -> Message {
+        let kind = if is_response { HEARTBEAT_RESPONSE } else { HEARTBEAT };
         Message { kind, from: from.as_u64(), to: to.as_u64(), term, commit, ..Message::default() }
     }
 }
@@ -46,17 +46,17 @@ impl From<Beat> for Message {
 /// To which nodes a datagram is enough. The others get each beat over the link as well: they may run an older program, may not know
 /// this node's key yet, or sit behind something that lets no datagram through.
 #[derive(Default)]
-pub struct Answering {
+pub struct BeatTracker {
     /// Beats sent to each of them since the last one came from there.
     unanswered: BTreeMap<NodeId, u32>,
 }
 
-impl Answering {
+impl BeatTracker {
     /// A beat leaves for this node as a datagram; whether that is enough. `most`: so many may be on their way without an answer.
-    pub fn sends(&mut self, to: NodeId, most: u32) -> bool {
+    pub fn record_sent(&mut self, to: NodeId, max_unanswered: u32) -> bool {
         let Some(unanswered) = self.unanswered.get_mut(&to) else { return false };
         *unanswered = unanswered.saturating_add(1);
-        *unanswered <= most
+        *unanswered <= max_unanswered
     }
 
     /// Whether the last beat that left for this node was answered.
@@ -65,7 +65,7 @@ impl Answering {
     }
 
     /// A beat came from this node as a datagram.
-    pub fn hears(&mut self, from: NodeId) {
+    pub fn record_received(&mut self, from: NodeId) {
         self.unanswered.insert(from, 0);
     }
 }
@@ -79,11 +79,11 @@ mod tests {
     const TWO: VoterId = VoterId { node: NodeId(2), storage: 3 };
 
     #[test]
-    fn a_plain_heartbeat_and_its_answer_are_beats_and_nothing_else_is() {
-        for is_answer in [false, true] {
-            let beat = Beat { from: ONE, to: TWO, term: 4, commit: 9, is_answer, sent: BootTime(0) };
+    fn only_plain_heartbeats_and_responses_convert_to_beats() {
+        for is_response in [false, true] {
+            let beat = Beat { from: ONE, to: TWO, term: 4, commit: 9, is_response, sent: BootTime(0) };
             let message = Message::from(beat);
-            assert_eq!(Beat::of(&message), Some(beat));
+            assert_eq!(Beat::from_message(&message), Some(beat));
             let others = [
                 Message { context: Bytes::from_static(b"a read"), ..message.clone() },
                 Message { reject: true, ..message.clone() },
@@ -91,18 +91,18 @@ mod tests {
                 Message { kind: 1, ..message.clone() },
             ];
             for other in others {
-                assert_eq!(Beat::of(&other), None, "{other:?}");
+                assert_eq!(Beat::from_message(&other), None, "{other:?}");
             }
         }
     }
 
     #[test]
-    fn a_datagram_is_enough_for_who_answers() {
-        let (mut answering, one) = (Answering::default(), NodeId(1));
-        assert!(!answering.sends(one, 2) && !answering.sends(one, 2), "it has never answered");
-        answering.hears(one);
-        assert_eq!([(); 4].map(|()| answering.sends(one, 2)), [true, true, false, false]);
-        answering.hears(one);
-        assert!(answering.sends(one, 1) && !answering.sends(one, 1) && !answering.sends(NodeId(2), 1));
+    fn datagram_suffices_only_for_responsive_nodes() {
+        let (mut tracker, one) = (BeatTracker::default(), NodeId(1));
+        assert!(!tracker.record_sent(one, 2) && !tracker.record_sent(one, 2), "it has never answered");
+        tracker.record_received(one);
+        assert_eq!([(); 4].map(|()| tracker.record_sent(one, 2)), [true, true, false, false]);
+        tracker.record_received(one);
+        assert!(tracker.record_sent(one, 1) && !tracker.record_sent(one, 1) && !tracker.record_sent(NodeId(2), 1));
     }
 }

@@ -154,28 +154,28 @@ pub(crate) fn vote_from_engine(engine: &eraftpb::HardState) -> Vote {
 
 /// One byte for what, eight for whom (big-endian): the `data` of an entry of kind `Voters`, on disk and on the wire.
 pub(crate) fn encode_change(change: VoterChange) -> Bytes {
-    let (what, whom) = match change {
+    let (tag, voter) = match change {
         VoterChange::AddLearner(id) => (1u8, id),
         VoterChange::AddVoter(id) => (2, id),
         VoterChange::Remove(id) => (3, id),
     };
     let mut encoded = Vec::with_capacity(9);
-    encoded.push(what);
-    encoded.extend_from_slice(&whom.as_u64().to_be_bytes());
+    encoded.push(tag);
+    encoded.extend_from_slice(&voter.as_u64().to_be_bytes());
     encoded.into()
 }
 
 pub(crate) fn decode_change(encoded: &[u8]) -> Option<VoterChange> {
-    let (what, whom) = encoded.split_first()?;
-    let whom = u64::from_be_bytes(whom.try_into().ok()?);
-    if whom == 0 {
+    let (tag, voter) = encoded.split_first()?;
+    let voter = u64::from_be_bytes(voter.try_into().ok()?);
+    if voter == 0 {
         return None;
     }
-    let whom = VoterId::from_u64(whom);
-    match what {
-        1 => Some(VoterChange::AddLearner(whom)),
-        2 => Some(VoterChange::AddVoter(whom)),
-        3 => Some(VoterChange::Remove(whom)),
+    let voter = VoterId::from_u64(voter);
+    match tag {
+        1 => Some(VoterChange::AddLearner(voter)),
+        2 => Some(VoterChange::AddVoter(voter)),
+        3 => Some(VoterChange::Remove(voter)),
         _ => None,
     }
 }
@@ -199,7 +199,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn kinds_are_numbered_once() {
+    fn message_kinds_have_unique_numbers() {
         for (i, (number, kind)) in KINDS.iter().enumerate() {
             assert_eq!(*number as usize, i + 1);
             assert_eq!(kind_to_engine(kind_from_engine(*kind)), Some(*kind));
@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_survives_its_encoding() {
+    fn voter_change_round_trips() {
         let id = VoterId::from_u64(7 << 32 | 3);
         for change in [VoterChange::AddLearner(id), VoterChange::AddVoter(id), VoterChange::Remove(id)] {
             assert_eq!(decode_change(&encode_change(change)), Some(change));
@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_survives_the_engines_form() {
+    fn message_round_trips_through_engine_form() {
         let voter = VoterId::from_u64(1 << 32 | 1);
         let change = encode_change(VoterChange::AddVoter(voter));
         let entry = |index, kind, data| LogEntry { index, term: 3, kind, data };

@@ -16,8 +16,8 @@ pub enum ConsensusError {
 impl fmt::Display for ConsensusError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            ConsensusError::Config(why) => write!(f, "The settings of the replicated log are wrong: {why}."),
-            ConsensusError::Stored(why) => write!(f, "The stored log cannot be used: {why}."),
+            ConsensusError::Config(reason) => write!(f, "The settings of the replicated log are wrong: {reason}."),
+            ConsensusError::Stored(reason) => write!(f, "The stored log cannot be used: {reason}."),
         }
     }
 }

@@ -97,18 +97,18 @@ pub struct Ready {
     pub failed_reads: Vec<u64>,
     /// A follower is so far behind that it needs a snapshot: answer with `offer_snapshot`.
     pub snapshot_wanted: bool,
-    /// To be done at the places of witnesses, and each answered by `witness_answered`. One at a time for each witness.
+    /// To be done at the places of witnesses, and each answered by `handle_witness_response`. One at a time for each witness.
     pub witness: Vec<WitnessCall>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct WitnessCall {
     pub witness: VoterId,
-    pub step: WitnessStep,
+    pub request: WitnessRequest,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum WitnessStep {
+pub enum WitnessRequest {
     /// Check that the place refuses a second write of one version, read the record, and have all other live nodes read it too.
     Find,
     /// Write the first version of the record.
@@ -123,7 +123,7 @@ pub enum WitnessStep {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum WitnessAnswer {
+pub enum WitnessResponse {
     /// The latest version. After `Replace`: somebody else was first.
     Found {
         version: u64,
@@ -138,35 +138,35 @@ pub enum WitnessAnswer {
 
 /// What the voter that is no node is to this one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct ExtraStatus {
-    pub word: Word,
+pub struct ExtraVoterStatus {
+    pub vote: ExtraVote,
     /// It has not answered for long: a majority cannot be built on it.
-    pub is_silent: bool,
+    pub is_unreachable: bool,
     /// It has answered the latest question.
-    pub has_answered: bool,
+    pub has_responded: bool,
     /// A witness that does not vote yet, and how far that is.
-    pub introduced: Option<(VoterId, Introduction)>,
+    pub introduced: Option<(VoterId, IntroductionStatus)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Introduction {
-    Asked,
+pub enum IntroductionStatus {
+    Pending,
     /// Its place was found, or made.
     Found,
     /// There has been no answer for long, or its record is lost.
-    Silent,
+    Unreachable,
 }
 
 /// Its vote, in the hand of a leader. `was_free`: nobody had it before, so no lease of an earlier leader rests on it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Word {
+pub enum ExtraVote {
     /// It has not got it.
     #[default]
     None,
     /// It has it and does without: enough others are there.
     Spare { was_free: bool },
     /// It counts.
-    Given { was_free: bool },
+    InUse { was_free: bool },
 }
 
 impl Ready {
@@ -198,12 +198,12 @@ pub struct Message {
 
 impl Message {
     /// Brings entries or says which there are: it must not overtake another one of these, and any other message may.
-    pub fn appends(&self) -> bool {
+    pub fn is_append(&self) -> bool {
         self.kind == 1
     }
 
     /// Answers one that appends.
-    pub fn acknowledges(&self) -> bool {
+    pub fn is_append_response(&self) -> bool {
         self.kind == 2
     }
 }
@@ -240,5 +240,5 @@ pub struct Status {
     pub voters: Voters,
     /// For a leader: per other node, the index it is known to have.
     pub progress: Vec<(VoterId, u64)>,
-    pub extra: ExtraStatus,
+    pub extra: ExtraVoterStatus,
 }

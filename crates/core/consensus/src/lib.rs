@@ -6,23 +6,23 @@
 //! see, `loss` when a peer proves that this log is not what it was, `outbox` holds messages until the disk has what they promise,
 //! `election` is the clock that makes a run repeatable, `beat` what needs no link, `witness` the voter that has no process.
 
-mod admit;
 mod beat;
 mod consensus;
 mod convert;
-mod election;
+mod election_timer;
 mod error;
 pub mod io;
-mod loss;
+mod log_loss;
+mod log_window;
 mod outbox;
-mod reads;
+mod read_index;
 mod restart;
-mod window;
+mod validation;
 mod witness;
 
-pub use beat::{Answering, Beat};
+pub use beat::{Beat, BeatTracker};
 pub use consensus::{Config, Consensus};
 pub use error::{ChangeRefused, ConsensusError, NotLeader};
-pub use loss::LogLoss;
+pub use log_loss::LogLoss;
 #[doc(hidden)]
-pub use witness::BrokenWitness;
+pub use witness::InjectedWitnessFault;

@@ -40,7 +40,7 @@ pub(crate) struct Outbox {
 }
 
 impl Outbox {
-    pub(crate) fn is_settled(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         self.in_flight.is_empty()
     }
 
@@ -53,7 +53,7 @@ impl Outbox {
     }
 
     /// A batch of the engine with nothing to write in it: done when those before it are. False: it is done now.
-    pub(crate) fn join(&mut self, engine_number: u64) -> bool {
+    pub(crate) fn attach_empty_batch(&mut self, engine_number: u64) -> bool {
         let Some(last) = self.in_flight.back_mut() else { return false };
         last.engine_number = engine_number;
         true

@@ -2,13 +2,13 @@
 
 use raft::{RawNode, ReadOnlyOption};
 
-use crate::admit::{are_contiguous, are_voters};
 use crate::consensus::Config;
 use crate::convert;
-use crate::election::NEVER;
+use crate::election_timer::NEVER;
 use crate::error::ConsensusError;
 use crate::io::{EntryKind, Stored, Vote, VoterChange, Voters};
-use crate::window::Window;
+use crate::log_window::LogWindow;
+use crate::validation::{are_contiguous, are_valid_voters};
 
 /// Index and term of the entry that stands for the founding voters. The log of a founding node begins after it, as if it was
 /// compacted: so a node that joins later, which has it not, can only begin with a snapshot, and with that gets the voters
@@ -16,10 +16,10 @@ use crate::window::Window;
 pub(crate) const FOUNDING: (u64, u64) = (1, 1);
 
 /// Bytes of committed entries in one `Ready`: bounds the work of one round of the caller's loop after a restart.
-const COMMITTED_BYTES: u64 = 4 << 20;
+const COMMITTED_BYTES_MAX: u64 = 4 << 20;
 
 pub(crate) struct Restarted {
-    pub(crate) engine: RawNode<Window>,
+    pub(crate) engine: RawNode<LogWindow>,
     pub(crate) vote: Vote,
     pub(crate) voters_index: u64,
     pub(crate) voters: Voters,
@@ -32,15 +32,15 @@ pub(crate) fn restart(config: &Config, initial: Voters, stored: Stored) -> Resul
         None if initial == Voters::default() => ((0, 0), initial),
         None => (FOUNDING, initial),
     };
-    if start.0 > 0 && !are_voters(&voters) {
+    if start.0 > 0 && !are_valid_voters(&voters) {
         return Err(ConsensusError::Stored("its list of voters is empty or names one twice".into()));
     }
-    let mut window = window_of(&stored, start)?;
+    let mut window = build_window(&stored, start)?;
     let vote = Vote {
         term: stored.vote.term.max(start.1),
         voted_for: stored.vote.voted_for,
         // It is written with the next batch only, a snapshot may have come in between.
-        commit: committed_alone(config, &voters, &stored, stored.vote.commit.max(start.0)),
+        commit: sole_voter_commit(config, &voters, &stored, stored.vote.commit.max(start.0)),
     };
     check_vote(&vote, &window)?;
     window.set_start(convert::vote_to_engine(vote), convert::voters_to_engine(&voters));
@@ -52,15 +52,15 @@ pub(crate) fn restart(config: &Config, initial: Voters, stored: Stored) -> Resul
 
 /// What the only voter has on its disk is committed, up to the change that gives it company. So it knows all of its cluster before it
 /// leads.
-fn committed_alone(config: &Config, voters: &Voters, stored: &Stored, commit: u64) -> u64 {
+fn sole_voter_commit(config: &Config, voters: &Voters, stored: &Stored, commit: u64) -> u64 {
     let start = stored.snapshot.as_ref().map_or(0, |snapshot| snapshot.index);
     let mut voters = voters.voters.clone();
-    let mut known = commit;
+    let mut committed = commit;
     for entry in stored.entries.iter().filter(|entry| entry.index > start) {
-        if entry.index > known && voters != [config.me] {
+        if entry.index > committed && voters != [config.me] {
             break;
         }
-        known = known.max(entry.index);
+        committed = committed.max(entry.index);
         if entry.kind != EntryKind::Voters {
             continue;
         }
@@ -70,19 +70,19 @@ fn committed_alone(config: &Config, voters: &Voters, stored: &Stored, commit: u6
             _ => {}
         }
     }
-    known
+    committed
 }
 
 fn check_config(config: &Config) -> Result<(), ConsensusError> {
-    let wrong = |why: &str| Err(ConsensusError::Config(why.into()));
+    let invalid = |reason: &str| Err(ConsensusError::Config(reason.into()));
     if config.me.as_u64() == 0 {
-        return wrong("this voter has no id");
+        return invalid("this voter has no id");
     }
     if config.election_ticks_min >= config.election_ticks_max {
-        return wrong("the shortest election timeout is not below the longest");
+        return invalid("the shortest election timeout is not below the longest");
     }
     if config.heartbeat_ticks == 0 || config.heartbeat_ticks >= config.election_ticks_min {
-        return wrong("the heartbeat is not between 0 and the shortest election timeout");
+        return invalid("the heartbeat is not between 0 and the shortest election timeout");
     }
     Ok(())
 }
@@ -97,7 +97,7 @@ fn engine_config(config: &Config, applied: u64) -> raft::Config {
         applied,
         max_size_per_msg: config.max_message_bytes,
         max_inflight_msgs: config.max_inflight,
-        max_committed_size_per_ready: COMMITTED_BYTES,
+        max_committed_size_per_ready: COMMITTED_BYTES_MAX,
         check_quorum: true,
         pre_vote: true,
         batch_append: true,
@@ -106,10 +106,10 @@ fn engine_config(config: &Config, applied: u64) -> raft::Config {
     }
 }
 
-fn window_of(stored: &Stored, start: (u64, u64)) -> Result<Window, ConsensusError> {
-    let fail = |why: String| Err(ConsensusError::Stored(why));
+fn build_window(stored: &Stored, start: (u64, u64)) -> Result<LogWindow, ConsensusError> {
+    let fail = |reason: String| Err(ConsensusError::Stored(reason));
     let entries = &stored.entries[..];
-    let Some(first) = entries.first() else { return Ok(Window::new(start.0, start.1)) };
+    let Some(first) = entries.first() else { return Ok(LogWindow::new(start.0, start.1)) };
     if first.index > start.0 + 1 || first.index <= FOUNDING.0 || start.0 == 0 {
         return fail(format!("it begins with entry {} but the state ends at {}", first.index, start.0));
     }
@@ -122,20 +122,21 @@ fn window_of(stored: &Stored, start: (u64, u64)) -> Result<Window, ConsensusErro
         // The term before the first entry is not known any more; the window begins after it.
         (first.index, first.term)
     };
-    let mut window = Window::new(base.0, base.1);
-    let held = entries.iter().filter(|entry| entry.index > base.0).cloned().map(convert::entry_to_engine);
-    window.append(&held.collect::<Vec<_>>());
+    let mut window = LogWindow::new(base.0, base.1);
+    let retained = entries.iter().filter(|entry| entry.index > base.0).cloned().map(convert::entry_to_engine);
+    window.append(&retained.collect::<Vec<_>>());
     match window.term_of(start.0) {
         Some(term) if term == start.1 => Ok(window),
         _ => fail(format!("entry {} is not the one that the snapshot ends with", start.0)),
     }
 }
 
-fn check_vote(vote: &Vote, window: &Window) -> Result<(), ConsensusError> {
-    let last_term = window.term_of(window.last()).unwrap_or_default();
-    if vote.commit > window.last() {
-        let why = format!("entries up to {} were committed and it ends with {}", vote.commit, window.last());
-        return Err(ConsensusError::Stored(why));
+fn check_vote(vote: &Vote, window: &LogWindow) -> Result<(), ConsensusError> {
+    let last_term = window.term_of(window.last_held_index()).unwrap_or_default();
+    if vote.commit > window.last_held_index() {
+        let reason =
+            format!("entries up to {} were committed and it ends with {}", vote.commit, window.last_held_index());
+        return Err(ConsensusError::Stored(reason));
     }
     if last_term > vote.term {
         return Err(ConsensusError::Stored(format!("its last term is {last_term} and the vote's {}", vote.term)));

@@ -14,9 +14,9 @@ struct Entry {
     /// No grant of this leadership that the incarnation may hold was begun later (leases 4).
     bound: BootTime,
     /// When the longest lease granted in this leadership is over, margin and release time included: a shorter L makes it no sooner.
-    covered: BootTime,
+    covered_until: BootTime,
     /// When half of the lease that was granted last is over, whatever L is by then.
-    half_over: BootTime,
+    lease_midpoint: BootTime,
     /// When `NodeDown` was last proposed; set is the state Removing.
     removing: Option<BootTime>,
 }
@@ -43,7 +43,8 @@ impl Grantor {
         self.entries.retain(|node, entry| members.is_active(*node, entry.incarnation));
         for (node, incarnation) in members.active() {
             let removing = (self.removed.get(&node) == Some(&incarnation)).then_some(now);
-            let entry = Entry { incarnation, bound: now, covered: BootTime(0), half_over: BootTime(0), removing };
+            let entry =
+                Entry { incarnation, bound: now, covered_until: BootTime(0), lease_midpoint: BootTime(0), removing };
             self.entries.entry(node).or_insert(entry);
         }
     }
@@ -52,28 +53,28 @@ impl Grantor {
         self.inherited = Some(inherited);
     }
 
-    pub(crate) fn settled(&self) -> bool {
+    pub(crate) fn is_settled(&self) -> bool {
         self.inherited.is_some()
     }
 
     /// The incarnation of a node that may be granted a lease; one in Removing only under a test-only fault.
-    pub(crate) fn grantable(&self, node: NodeId, removing: bool) -> Option<Incarnation> {
+    pub(crate) fn grantable(&self, node: NodeId, allow_removing: bool) -> Option<Incarnation> {
         let entry = self.entries.get(&node)?;
-        (removing || entry.removing.is_none()).then_some(entry.incarnation)
+        (allow_removing || entry.removing.is_none()).then_some(entry.incarnation)
     }
 
     /// A renewal that arrived then is answered.
-    pub(crate) fn note_granted(&mut self, node: NodeId, arrived: BootTime, lease_ms: u64) {
+    pub(crate) fn record_grant(&mut self, node: NodeId, arrived: BootTime, lease_ms: u64) {
         if let Some(entry) = self.entries.get_mut(&node) {
             entry.bound = entry.bound.max(arrived);
-            entry.covered = entry.covered.max(removal_due(arrived, lease_ms));
-            entry.half_over = arrived.plus_ms(lease_ms / 2);
+            entry.covered_until = entry.covered_until.max(removal_due(arrived, lease_ms));
+            entry.lease_midpoint = arrived.plus_ms(lease_ms / 2);
         }
     }
 
     /// The lease that this leadership granted it runs for more than half of its length still.
-    pub(crate) fn holds_long(&self, now: BootTime, node: NodeId) -> bool {
-        self.entries.get(&node).is_some_and(|entry| entry.half_over > now)
+    pub(crate) fn has_over_half_lease_left(&self, now: BootTime, node: NodeId) -> bool {
+        self.entries.get(&node).is_some_and(|entry| entry.lease_midpoint > now)
     }
 
     /// Per incarnation in Granting, the instant after which it holds nothing any more (leases 6). Empty while Fresh.
@@ -81,14 +82,16 @@ impl Grantor {
         &self,
         members: &Members,
         renewals: &Renewals,
-        wait: Wait,
+        wait: RemovalWait,
     ) -> Vec<(NodeId, Incarnation, BootTime)> {
         let Some(inherited) = self.inherited else { return Vec::new() };
         let granting = self.entries.iter().filter(|(_, entry)| entry.removing.is_none());
         let due = |(node, entry): (&NodeId, &Entry)| {
-            let left = members.handed_over(*node).and_then(|over| renewals.lease_left(*node, entry.incarnation, over));
+            let left = members
+                .handed_over(*node)
+                .and_then(|hand_over| renewals.lease_left(*node, entry.incarnation, hand_over));
             let due = match left {
-                Some(left) if wait == Wait::Whole => entry.due_after_hand_over(inherited, members, left),
+                Some(left) if wait == RemovalWait::Full => entry.due_after_hand_over(inherited, members, left),
                 _ => entry.due(*node, inherited, members, wait),
             };
             (*node, entry.incarnation, due)
@@ -123,28 +126,28 @@ impl Grantor {
 
 /// How long a removal waits.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Wait {
-    Whole,
+pub(crate) enum RemovalWait {
+    Full,
     /// Test-only fault: the lease may still run.
-    HalfTheLease,
+    HalfLease,
     /// Test-only fault: the longer lease of an incarnation that hands over is forgotten.
-    TheClustersLease,
+    ClusterLease,
     /// Test-only fault: the node counts as near.
-    TheNearLease,
+    NearLease,
 }
 
 impl Entry {
-    fn due(&self, node: NodeId, inherited: BootTime, members: &Members, wait: Wait) -> BootTime {
+    fn due(&self, node: NodeId, inherited: BootTime, members: &Members, wait: RemovalWait) -> BootTime {
         let bound = self.bound.max(inherited);
         match wait {
             // What this leader granted is known; what others may have, is not.
-            Wait::Whole => {
-                let of_others = removal_due(inherited, members.longest_lease_ms_of(node));
-                removal_due(self.bound, members.lease_ms_of(node)).max(of_others).max(self.covered)
+            RemovalWait::Full => {
+                let inherited_due = removal_due(inherited, members.longest_lease_ms_of(node));
+                removal_due(self.bound, members.lease_ms_of(node)).max(inherited_due).max(self.covered_until)
             }
-            Wait::TheClustersLease => removal_due(bound, members.longest_lease_ms()),
-            Wait::TheNearLease => removal_due(bound, members.lease_ms()),
-            Wait::HalfTheLease => bound.plus_ms(members.lease_ms() / 2),
+            RemovalWait::ClusterLease => removal_due(bound, members.longest_lease_ms()),
+            RemovalWait::NearLease => removal_due(bound, members.lease_ms()),
+            RemovalWait::HalfLease => bound.plus_ms(members.lease_ms() / 2),
         }
     }
 
@@ -153,9 +156,9 @@ impl Entry {
         &self,
         inherited: BootTime,
         members: &Members,
-        (said, left_ms): (BootTime, u64),
+        (announced_at, left_ms): (BootTime, u64),
     ) -> BootTime {
-        removal_due(self.bound.max(inherited).max(said), left_ms.max(members.longest_lease_ms()))
+        removal_due(self.bound.max(inherited).max(announced_at), left_ms.max(members.longest_lease_ms()))
     }
 
     fn repeat_at(&self) -> Option<BootTime> {

@@ -48,15 +48,15 @@ pub struct ConsensusView {
 pub struct ExtraVoter {
     pub voter: VoterId,
     /// While this leader has its vote: it answers every round at once.
-    pub speaks: Option<Speaks>,
+    pub ack: Option<ExtraVoterAck>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Speaks {
+pub enum ExtraVoterAck {
     /// No lease of a lower term that rests on it was begun later.
-    Since(BootTime),
+    Witness(BootTime),
     /// It is this node's second vote, and says what this node says.
-    AsThisNode,
+    SecondVote,
 }
 
 /// What the applied state says of the members.
@@ -75,7 +75,7 @@ pub struct MembersView {
     /// Members whose L or L* is another than the others', because their service hands over (leases 12).
     pub own_leases: Vec<OwnLease>,
     /// They are many: voters bring the renewals to the leader (leases 26).
-    pub are_many: bool,
+    pub uses_relays: bool,
 }
 
 /// L and L* of one member's active incarnation; below the cluster's they mean nothing.

@@ -3,16 +3,16 @@
 //! Fresh until an entry of its own term is applied and the inherited bound is known, then Settled. A new term is a new
 //! leadership: nothing is carried over.
 
-use crate::grantor::{Grantor, Wait};
+use crate::grantor::{Grantor, RemovalWait};
 use crate::input::ConsensusView;
-use crate::machine::Broken;
+use crate::machine::InjectedFaults;
 use crate::members::Members;
-use crate::message::{CARRIED_MOST, Grant, Message, Round, RoundAck};
-use crate::output::Over;
-use crate::released::LastWords;
+use crate::message::{Grant, Message, RELAY_BATCH_MAX, Round, RoundAck};
+use crate::output::PathPolicy;
+use crate::released::PendingReleases;
 use crate::renewals::{Renewal, Renewals};
-use crate::rounds::{EXTRA, Rounds, Step};
-use crate::timing::{ROUND_SPACING_MS, common_round_spacing_ms, shared_round_spacing_ms, unresponsive_after_ms};
+use crate::rounds::{EXTRA, RoundStep, Rounds};
+use crate::timing::{ROUND_SPACING_MS, relayed_round_spacing_ms, shared_round_spacing_ms, unresponsive_after_ms};
 use model::{BootTime, Incarnation, NodeId, Released};
 use std::collections::BTreeMap;
 
@@ -26,16 +26,16 @@ pub(crate) struct Leadership {
 }
 
 /// What a leader knows beside its own leadership.
-pub(crate) struct Knowledge<'a> {
+pub(crate) struct LeaderContext<'a> {
     pub me: NodeId,
     pub view: &'a ConsensusView,
     pub members: &'a Members,
     /// When this node last saw the voters change.
     pub voters_changed: BootTime,
-    pub broken: &'a Broken,
+    pub faults: &'a InjectedFaults,
 }
 
-impl Knowledge<'_> {
+impl LeaderContext<'_> {
     /// All whose answers count.
     fn voters(&self) -> Vec<NodeId> {
         self.view.voters.iter().copied().chain(self.view.extra.map(|_| EXTRA)).collect()
@@ -43,13 +43,13 @@ impl Knowledge<'_> {
 
     /// Leases 18: it is answered no more, and what it asks does not count as being there.
     fn is_behind(&self, node: NodeId) -> bool {
-        self.view.behind.contains(&node) && !self.broken.grant_to_who_is_behind
+        self.view.behind.contains(&node) && !self.faults.grant_to_lagging_node
     }
 }
 
 /// What a leader wants done. Messages to the node itself are handled in memory.
 pub(crate) enum Action {
-    Send(NodeId, Message, Over),
+    Send(NodeId, Message, PathPolicy),
     ProposeDown { node: NodeId, incarnation: Incarnation, restarted: bool },
     ProposeReleased(Released),
 }
@@ -69,19 +69,19 @@ impl Leadership {
     }
 
     /// What comes now is hardly anything but renewals, and those wait for the next round.
-    pub(crate) fn rests(&self) -> bool {
-        self.grantor.settled() && !self.rounds.under_way()
+    pub(crate) fn is_idle(&self) -> bool {
+        self.grantor.is_settled() && !self.rounds.is_in_flight()
     }
 
     /// When the latest round that a quorum answered began.
     pub(crate) fn quorum_confirmed(&self) -> Option<BootTime> {
-        self.rounds.completed_begun()
+        self.rounds.completed_started_at()
     }
 
     /// Voters that do not answer rounds. Empty without a witness or second vote, because then no vote could replace them.
-    pub(crate) fn unresponsive(&self, now: BootTime, known: &Knowledge<'_>) -> Vec<NodeId> {
-        let timeout_ms = unresponsive_after_ms(known.members.lease_ms());
-        let voters = known.view.voters.iter().copied().filter(|_| known.view.extra.is_some());
+    pub(crate) fn unresponsive(&self, now: BootTime, context: &LeaderContext<'_>) -> Vec<NodeId> {
+        let timeout_ms = unresponsive_after_ms(context.members.lease_ms());
+        let voters = context.view.voters.iter().copied().filter(|_| context.view.extra.is_some());
         voters.filter(|voter| self.rounds.is_unresponsive(now, *voter, timeout_ms)).collect()
     }
 
@@ -101,90 +101,104 @@ impl Leadership {
     pub(crate) fn advance(
         &mut self,
         now: BootTime,
-        may_ask: bool,
-        known: &Knowledge<'_>,
+        may_send_round: bool,
+        context: &LeaderContext<'_>,
         renewals: &mut Renewals,
-        words: &mut LastWords,
+        releases: &mut PendingReleases,
     ) -> Vec<Action> {
         let mut actions = Vec::new();
-        let voters = known.voters();
-        if let Some(speaks) = known.view.extra.and_then(|extra| extra.speaks) {
-            self.rounds.hear_extra(known.me, speaks);
+        let voters = context.voters();
+        if let Some(ack) = context.view.extra.and_then(|extra| extra.ack) {
+            self.rounds.handle_extra_ack(context.me, ack);
         }
         self.rounds.count(&voters);
-        self.settle(known, &voters);
-        self.grant(now, known, renewals, &mut actions);
-        self.remove(now, known, renewals, &mut actions);
-        actions.extend(words.take_due(now, known.members).into_iter().map(Action::ProposeReleased));
-        if may_ask && let Some(step) = self.rounds.plan(now, self.round_wanted(now, known, renewals)) {
-            self.send_round(now, step, known.view, &mut actions);
+        self.settle(context, &voters);
+        self.grant(now, context, renewals, &mut actions);
+        self.remove(now, context, renewals, &mut actions);
+        actions.extend(releases.take_due(now, context.members).into_iter().map(Action::ProposeReleased));
+        if may_send_round && let Some(step) = self.rounds.plan(now, self.next_round_spacing_ms(now, context, renewals))
+        {
+            self.send_round(now, step, context.view, &mut actions);
         }
         actions
     }
 
     /// Leases 5: the voters are counted only now, when everything before this term is applied, and a change of voters that
     /// this node saw counts like an acknowledgement (leases C2).
-    fn settle(&mut self, known: &Knowledge<'_>, voters: &[NodeId]) {
-        if self.grantor.settled() || !known.view.own_term_applied {
+    fn settle(&mut self, context: &LeaderContext<'_>, voters: &[NodeId]) {
+        if self.grantor.is_settled() || !context.view.own_term_applied {
             return;
         }
-        let Some(inherited) = self.rounds.inherited(voters) else { return };
-        let voters_changed = if known.broken.ignore_voter_changes { BootTime(0) } else { known.voters_changed };
+        let Some(inherited) = self.rounds.inherited_bound(voters) else { return };
+        let voters_changed = if context.faults.ignore_voter_changes { BootTime(0) } else { context.voters_changed };
         let inherited = inherited.max(voters_changed);
-        self.grantor.settle(if known.broken.skip_inherited_bound { BootTime(0) } else { inherited });
+        self.grantor.settle(if context.faults.skip_inherited_bound { BootTime(0) } else { inherited });
     }
 
     /// The renewal of this node that waits, and that the next round lets be answered.
-    fn waiting(&self, now: BootTime, node: NodeId, known: &Knowledge<'_>, renewals: &Renewals) -> Option<Renewal> {
-        let incarnation = self.grantor.grantable(node, known.broken.grant_while_removing)?;
-        let renewal = renewals.waiting(now, node, incarnation, known.members.lease_ms_of(node))?;
-        (!known.is_behind(node)).then_some(*renewal)
+    fn pending_renewal(
+        &self,
+        now: BootTime,
+        node: NodeId,
+        context: &LeaderContext<'_>,
+        renewals: &Renewals,
+    ) -> Option<Renewal> {
+        let incarnation = self.grantor.grantable(node, context.faults.grant_while_removing)?;
+        let renewal = renewals.pending(now, node, incarnation, context.members.lease_ms_of(node))?;
+        (!context.is_behind(node)).then_some(*renewal)
     }
 
-    fn grant(&mut self, now: BootTime, known: &Knowledge<'_>, renewals: &mut Renewals, actions: &mut Vec<Action>) {
-        if !self.grantor.settled() || known.members.lease_ms() == 0 {
+    fn grant(
+        &mut self,
+        now: BootTime,
+        context: &LeaderContext<'_>,
+        renewals: &mut Renewals,
+        actions: &mut Vec<Action>,
+    ) {
+        if !self.grantor.is_settled() || context.members.lease_ms() == 0 {
             return;
         }
-        let mut brought: BTreeMap<NodeId, Vec<(NodeId, Grant)>> = BTreeMap::new();
-        let waiting = renewals.unanswered().filter_map(|node| Some((node, self.waiting(now, node, known, renewals)?)));
-        for (node, renewal) in waiting.collect::<Vec<_>>() {
-            if self.rounds.completed() <= renewal.after_round && !known.broken.grant_without_round {
+        let mut relayed: BTreeMap<NodeId, Vec<(NodeId, Grant)>> = BTreeMap::new();
+        let pending =
+            renewals.unanswered().filter_map(|node| Some((node, self.pending_renewal(now, node, context, renewals)?)));
+        for (node, renewal) in pending.collect::<Vec<_>>() {
+            if self.rounds.completed() <= renewal.after_round && !context.faults.grant_without_round {
                 continue;
             }
-            let (incarnation, lease_ms) = (renewal.heartbeat.incarnation, known.members.lease_ms_of(node));
+            let (incarnation, lease_ms) = (renewal.heartbeat.incarnation, context.members.lease_ms_of(node));
             let grant = Grant {
                 term: self.term,
                 incarnation,
                 number: renewal.heartbeat.number,
                 sent: renewal.heartbeat.sent,
                 lease_ms,
-                commit_index: known.view.commit_index,
+                commit_index: context.view.commit_index,
             };
-            renewals.answer(node, incarnation);
-            if !known.broken.forget_renewals {
-                self.grantor.note_granted(node, renewal.arrived, lease_ms);
+            renewals.mark_granted(node, incarnation);
+            if !context.faults.forget_renewals {
+                self.grantor.record_grant(node, renewal.arrived, lease_ms);
             }
-            match renewal.by {
-                Some(by) => brought.entry(by).or_default().push((node, grant)),
-                None => actions.push(Action::Send(node, Message::Grant(grant), Over::AsAsked)),
+            match renewal.relay {
+                Some(relay) => relayed.entry(relay).or_default().push((node, grant)),
+                None => actions.push(Action::Send(node, Message::Grant(grant), PathPolicy::SameAsRequest)),
             }
         }
-        for (by, grants) in brought {
-            let pieces = grants.chunks(CARRIED_MOST).map(|piece| Message::Grants(piece.to_vec()));
-            actions.extend(pieces.map(|grants| Action::Send(by, grants, Over::AsAsked)));
+        for (relay, grants) in relayed {
+            let chunks = grants.chunks(RELAY_BATCH_MAX).map(|chunk| Message::Grants(chunk.to_vec()));
+            actions.extend(chunks.map(|grants| Action::Send(relay, grants, PathPolicy::SameAsRequest)));
         }
     }
 
-    fn remove(&mut self, now: BootTime, known: &Knowledge<'_>, renewals: &Renewals, actions: &mut Vec<Action>) {
+    fn remove(&mut self, now: BootTime, context: &LeaderContext<'_>, renewals: &Renewals, actions: &mut Vec<Action>) {
         let mut removed = self.grantor.take_repeats(now);
-        let dues = self.due(now, known, renewals);
-        if self.grantor.settled() && !known.members.any_handed_over() {
+        let dues = self.due(now, context, renewals);
+        if self.grantor.is_settled() && !context.members.any_handed_over() {
             self.none_due_before = dues.iter().map(|(_, _, due)| *due).min().unwrap_or(self.none_due_before);
         }
         for (node, incarnation, due) in dues {
             // Who asks is not silent.
-            let waits = self.waiting(now, node, known, renewals).is_some();
-            if !waits && self.rounds.completed_begun().is_some_and(|begun| begun > due) {
+            let has_renewal = self.pending_renewal(now, node, context, renewals).is_some();
+            if !has_renewal && self.rounds.completed_started_at().is_some_and(|started_at| started_at > due) {
                 self.grantor.remove(now, node);
                 removed.push((node, incarnation));
             }
@@ -192,60 +206,65 @@ impl Leadership {
         actions.extend(removed.into_iter().map(|(node, incarnation)| Action::ProposeDown {
             node,
             incarnation,
-            restarted: renewals.is_succeeded(node, incarnation),
+            restarted: renewals.is_superseded(node, incarnation),
         }));
     }
 
     /// Per incarnation, after which instant it can be removed; empty while none is due.
-    fn due(&self, now: BootTime, known: &Knowledge<'_>, renewals: &Renewals) -> Vec<(NodeId, Incarnation, BootTime)> {
+    fn due(
+        &self,
+        now: BootTime,
+        context: &LeaderContext<'_>,
+        renewals: &Renewals,
+    ) -> Vec<(NodeId, Incarnation, BootTime)> {
         if now < self.none_due_before {
             return Vec::new();
         }
-        let wait = match known.broken {
-            Broken { remove_before_lease_end: true, .. } => Wait::HalfTheLease,
-            Broken { ignore_own_leases: true, .. } => Wait::TheClustersLease,
-            Broken { forget_distance: true, .. } => Wait::TheNearLease,
-            _ => Wait::Whole,
+        let wait = match context.faults {
+            InjectedFaults { remove_before_lease_end: true, .. } => RemovalWait::HalfLease,
+            InjectedFaults { ignore_own_leases: true, .. } => RemovalWait::ClusterLease,
+            InjectedFaults { forget_distance: true, .. } => RemovalWait::NearLease,
+            _ => RemovalWait::Full,
         };
-        self.grantor.due(known.members, renewals, wait)
+        self.grantor.due(context.members, renewals, wait)
     }
 
     /// A renewal, a removal that is due or the inherited bound waits for a round that has not begun: how long after the last one it begins.
-    fn round_wanted(&self, now: BootTime, known: &Knowledge<'_>, renewals: &Renewals) -> Option<u64> {
+    fn next_round_spacing_ms(&self, now: BootTime, context: &LeaderContext<'_>, renewals: &Renewals) -> Option<u64> {
         // More voters than there were when the first round was answered.
-        let bound_is_missing = !self.grantor.settled() && self.rounds.inherited(&known.voters()).is_none();
-        let last_begun = self.rounds.last_begun();
-        let mut dues = self.due(now, known, renewals).into_iter().map(|(_, _, due)| due);
-        if bound_is_missing || dues.any(|due| due < now && last_begun.is_none_or(|begun| begun <= due)) {
+        let bound_is_missing = !self.grantor.is_settled() && self.rounds.inherited_bound(&context.voters()).is_none();
+        let last_started_at = self.rounds.last_started_at();
+        let mut dues = self.due(now, context, renewals).into_iter().map(|(_, _, due)| due);
+        if bound_is_missing || dues.any(|due| due < now && last_started_at.is_none_or(|started_at| started_at <= due)) {
             return Some(ROUND_SPACING_MS);
         }
-        let waits = |node: NodeId| {
-            let renewal = self.waiting(now, node, known, renewals)?;
+        let awaits_round = |node: NodeId| {
+            let renewal = self.pending_renewal(now, node, context, renewals)?;
             (renewal.after_round >= self.rounds.number()).then_some((node, renewal))
         };
-        let delay_ms = known.members.delay_ms();
+        let delay_ms = context.members.delay_ms();
         let spacing = |(node, renewal): (NodeId, Renewal)| {
             // Who asks the leader itself has missed an answer, and holds less than was granted.
-            let comes_with_others = known.members.are_many() && (renewal.by.is_some() || node == known.me);
-            match self.grantor.holds_long(now, node) {
-                true if comes_with_others => common_round_spacing_ms(delay_ms),
+            let is_batched = context.members.uses_relays() && (renewal.relay.is_some() || node == context.me);
+            match self.grantor.has_over_half_lease_left(now, node) {
+                true if is_batched => relayed_round_spacing_ms(delay_ms),
                 true => shared_round_spacing_ms(delay_ms),
                 false => ROUND_SPACING_MS,
             }
         };
-        renewals.unanswered().filter_map(waits).map(spacing).min()
+        renewals.unanswered().filter_map(awaits_round).map(spacing).min()
     }
 
-    fn send_round(&mut self, now: BootTime, step: Step, view: &ConsensusView, actions: &mut Vec<Action>) {
+    fn send_round(&mut self, now: BootTime, step: RoundStep, view: &ConsensusView, actions: &mut Vec<Action>) {
         let last = self.rounds.number();
-        let round: Round = self.rounds.take(now, step);
+        let round: Round = self.rounds.execute(now, step);
         for voter in &view.voters {
-            if self.rounds.has_answered(*voter, round.number) {
+            if self.rounds.has_acked(*voter, round.number) {
                 continue;
             }
-            self.rounds.note_sent(now, *voter);
-            let answers = step == Step::Begin && last > 0 && self.rounds.has_answered(*voter, last);
-            let over = if answers { Over::One } else { Over::All };
+            self.rounds.record_sent(now, *voter);
+            let is_responsive = step == RoundStep::Start && last > 0 && self.rounds.has_acked(*voter, last);
+            let over = if is_responsive { PathPolicy::One } else { PathPolicy::All };
             actions.push(Action::Send(*voter, Message::Round(round), over));
         }
     }
@@ -253,14 +272,14 @@ impl Leadership {
     pub(crate) fn next_wake(
         &self,
         now: BootTime,
-        known: &Knowledge<'_>,
+        context: &LeaderContext<'_>,
         renewals: &Renewals,
-        words: &LastWords,
+        releases: &PendingReleases,
     ) -> Option<BootTime> {
-        let round = self.rounds.next_wake(self.round_wanted(now, known, renewals));
+        let round = self.rounds.next_wake(self.next_round_spacing_ms(now, context, renewals));
         // A removal whose instant has passed waits for a round, which is counted above.
-        let dues = self.due(now, known, renewals).into_iter().map(|(_, _, due)| due).chain([self.none_due_before]);
+        let dues = self.due(now, context, renewals).into_iter().map(|(_, _, due)| due).chain([self.none_due_before]);
         let removal = dues.map(|due| due.plus_ns(1)).filter(|due| *due > now).min();
-        [round, removal, self.grantor.next_repeat(), words.next_wake(known.members)].into_iter().flatten().min()
+        [round, removal, self.grantor.next_repeat(), releases.next_wake(context.members)].into_iter().flatten().min()
     }
 }

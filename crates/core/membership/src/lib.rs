@@ -14,13 +14,13 @@ pub mod message;
 pub mod output;
 pub mod timing;
 
-mod carrier;
 mod grantor;
 mod holder;
 mod leadership;
 mod members;
+mod relay;
 mod released;
 mod renewals;
 mod rounds;
 
-pub use machine::{Broken, Config, Machine};
+pub use machine::{Config, InjectedFaults, Machine};

@@ -1,16 +1,16 @@
 //! The machine: one for each life of a node's service. It puts the sides of the protocol together and decides nothing itself.
 
-use crate::carrier::{Carrier, carrier_of};
 use crate::holder::Holder;
 use crate::input::{ConsensusView, Input, MembersView};
-use crate::leadership::{Action, Knowledge, Leadership};
+use crate::leadership::{Action, LeaderContext, Leadership};
 use crate::members::Members;
 use crate::message::{Grant, Heartbeat, Message, Round, RoundAck};
-use crate::output::{Output, Over};
-use crate::released::LastWords;
+use crate::output::{Output, PathPolicy};
+use crate::relay::{Relay, relay_for};
+use crate::released::PendingReleases;
 use crate::renewals::Renewals;
 use crate::rounds::Promise;
-use crate::timing::gathering_ms;
+use crate::timing::relay_batch_ms;
 use model::{BootTime, Incarnation, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,19 +29,19 @@ pub struct Config {
     /// comes before, the host has let go, and this life is over as if the lease had been held (leases 15).
     pub lease_before: Option<BootTime>,
     #[doc(hidden)]
-    pub broken: Broken,
+    pub faults: InjectedFaults,
 }
 
 impl Config {
     pub fn new(me: NodeId, incarnation: Incarnation, started: BootTime) -> Config {
-        Config { me, incarnation, started, sent_before: 0, lease_before: None, broken: Broken::default() }
+        Config { me, incarnation, started, sent_before: 0, lease_before: None, faults: InjectedFaults::default() }
     }
 }
 
 /// Rules to break, one at a time, so that a test can prove that its checks would see it. Never set by the service.
 #[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Broken {
+pub struct InjectedFaults {
     /// A voter answers a leader although it knows a later term (against leases 2).
     pub acknowledge_lower_terms: bool,
     /// Answers a renewal without asking the voters (against leases 3).
@@ -61,31 +61,31 @@ pub struct Broken {
     /// Removes an incarnation that hands over as if it had the cluster's L (against leases 12).
     pub ignore_own_leases: bool,
     /// Takes a grant for what its predecessor sent, at a time that it does not know (against leases 15).
-    pub believe_predecessors_grant: bool,
+    pub accept_predecessors_grant: bool,
     /// Says after a hand-over that no long lease runs, though one does (against leases 17).
     pub forget_long_lease: bool,
     /// Renews the lease of who does not keep up with the log (against leases 18).
-    pub grant_to_who_is_behind: bool,
+    pub grant_to_lagging_node: bool,
     /// Removes a node that is far away as if it had the lease of one that is near (against leases 22).
     pub forget_distance: bool,
     /// A voter answers the renewals that it is to bring to the leader (against leases 26).
-    pub answer_what_is_brought: bool,
+    pub grant_relayed_renewals: bool,
 }
 
-/// See [`Machine::patience_ms`].
-const GATHERED_PER_DELAY: u64 = 10;
+/// See [`Machine::batch_delay_ms`].
+const BATCH_DELAY_DIVISOR: u64 = 10;
 /// Leases of a shorter SameSubnetDelay may still be held.
-const GATHERED_MS_MAX: u64 = 25;
+const BATCH_DELAY_MS_MAX: u64 = 25;
 /// With many members, whose renewals wait for the common round anyway.
-const MANY_GATHERED_PER_DELAY: u64 = 5;
-const MANY_GATHERED_MS_MAX: u64 = 50;
+const RELAYED_BATCH_DELAY_DIVISOR: u64 = 5;
+const RELAYED_BATCH_DELAY_MS_MAX: u64 = 50;
 
-/// See [`Machine::hearers`].
-const OTHERS_HEAR: u64 = 8;
+/// See [`Machine::heartbeat_recipients`].
+const BROADCAST_EVERY: u64 = 8;
 
 pub struct Machine {
     me: NodeId,
-    broken: Broken,
+    faults: InjectedFaults,
     /// The latest `now`; time never goes back in here.
     now: BootTime,
     view: ConsensusView,
@@ -95,15 +95,15 @@ pub struct Machine {
     holder: Holder,
     promise: Promise,
     renewals: Renewals,
-    words: LastWords,
+    releases: PendingReleases,
     leadership: Option<Leadership>,
-    carrier: Carrier,
+    relay: Relay,
     /// Renewals of this node that went by way of a voter and were not answered.
-    misses: u64,
+    relay_misses: u64,
     /// What the last input led to waits for the next `Wake`.
-    gathers: bool,
+    is_batching: bool,
     /// The highest term of which a round was heard.
-    heard_term: u64,
+    highest_round_term: u64,
     /// Whose grant was the last one to be taken.
     granted_by: Option<NodeId>,
     contacts: BTreeMap<NodeId, BootTime>,
@@ -115,7 +115,7 @@ impl Machine {
     pub fn new(config: Config) -> Machine {
         Machine {
             me: config.me,
-            broken: config.broken,
+            faults: config.faults,
             now: config.started,
             view: ConsensusView::default(),
             voters_changed: config.started,
@@ -123,12 +123,12 @@ impl Machine {
             holder: Holder::new(&config),
             promise: Promise::new(config.started),
             renewals: Renewals::default(),
-            words: LastWords::default(),
+            releases: PendingReleases::default(),
             leadership: None,
-            carrier: Carrier::default(),
-            misses: 0,
-            gathers: false,
-            heard_term: 0,
+            relay: Relay::default(),
+            relay_misses: 0,
+            is_batching: false,
+            highest_round_term: 0,
             granted_by: None,
             contacts: BTreeMap::new(),
             unresponsive: Vec::new(),
@@ -143,7 +143,7 @@ impl Machine {
             outputs.push(Output::LeaseEnded);
         }
         // More may have come with it, and what follows is to serve all (leases 26).
-        self.gathers = self.members.are_many() && matches!(input, Input::Received { .. });
+        self.is_batching = self.members.uses_relays() && matches!(input, Input::Received { .. });
         match input {
             Input::Wake => {}
             Input::Received { from, message } => self.handle_message(from, message, outputs),
@@ -156,35 +156,34 @@ impl Machine {
         }
         self.cut_long_lease(outputs);
         self.send_heartbeat(outputs);
-        if !self.gathers {
-            self.bring_renewals(outputs);
+        if !self.is_batching {
+            self.forward_renewals(outputs);
         }
-        self.lead(outputs);
+        self.advance_leadership(outputs);
         self.report_unresponsive(outputs);
     }
 
     /// How long what arrives may wait, so that much of it is looked at together: the leader of a large cluster hears some hundred renewals each second.
-    pub fn patience_ms(&self) -> u64 {
-        let rests = self.is_large() && self.leadership.as_ref().is_some_and(Leadership::rests);
+    pub fn batch_delay_ms(&self) -> u64 {
+        let is_idle = self.has_non_voters() && self.leadership.as_ref().is_some_and(Leadership::is_idle);
         let delay_ms = self.members.delay_ms();
-        match self.members.are_many() {
+        match self.members.uses_relays() {
             // What comes now leaves with the rest.
-            true if self.carrier.next_wake().is_some() => gathering_ms(delay_ms),
-            true if rests => (delay_ms / MANY_GATHERED_PER_DELAY).min(MANY_GATHERED_MS_MAX),
-            false if rests => (delay_ms / GATHERED_PER_DELAY).min(GATHERED_MS_MAX),
+            true if self.relay.next_wake().is_some() => relay_batch_ms(delay_ms),
+            true if is_idle => (delay_ms / RELAYED_BATCH_DELAY_DIVISOR).min(RELAYED_BATCH_DELAY_MS_MAX),
+            false if is_idle => (delay_ms / BATCH_DELAY_DIVISOR).min(BATCH_DELAY_MS_MAX),
             _ => 0,
         }
     }
 
     /// When `handle` wants to be called again if nothing arrives before: later than the last `now`, or the end of time.
     pub fn next_wake(&self) -> BootTime {
-        let leading = self
-            .leadership
-            .as_ref()
-            .and_then(|leadership| leadership.next_wake(self.now, &self.knowledge(), &self.renewals, &self.words));
-        let wakes = [self.holder.next_wake(), self.carrier.next_wake(), leading];
+        let leading = self.leadership.as_ref().and_then(|leadership| {
+            leadership.next_wake(self.now, &self.leader_context(), &self.renewals, &self.releases)
+        });
+        let wakes = [self.holder.next_wake(), self.relay.next_wake(), leading];
         let next = wakes.into_iter().flatten().min().unwrap_or(BootTime(u64::MAX));
-        if self.gathers { next.max(self.now.plus_ns(1)) } else { next }
+        if self.is_batching { next.max(self.now.plus_ns(1)) } else { next }
     }
 
     /// Until when this node holds its lease, and the index that must be applied before anything is started (leases 7). The
@@ -220,13 +219,13 @@ impl Machine {
         &self.view.voters
     }
 
-    fn knowledge(&self) -> Knowledge<'_> {
-        Knowledge {
+    fn leader_context(&self) -> LeaderContext<'_> {
+        LeaderContext {
             me: self.me,
             view: &self.view,
             members: &self.members,
             voters_changed: self.voters_changed,
-            broken: &self.broken,
+            faults: &self.faults,
         }
     }
 
@@ -241,17 +240,17 @@ impl Machine {
         }
         let term = view.term;
         self.view = view;
-        let leads = self.leadership.as_ref().map(Leadership::term);
+        let led_term = self.leadership.as_ref().map(Leadership::term);
         if !self.view.leading {
             self.leadership = None;
-        } else if leads != Some(term) {
+        } else if led_term != Some(term) {
             self.leadership = Some(Leadership::new(term, &self.members));
             self.renewals.handle_new_leadership();
-            self.words.handle_new_leadership();
-            self.heard_term = self.heard_term.max(term);
-            self.holder.hasten(self.now);
+            self.releases.handle_new_leadership();
+            self.highest_round_term = self.highest_round_term.max(term);
+            self.holder.send_soon(self.now);
         }
-        self.forget_strangers();
+        self.forget_unknown_nodes();
     }
 
     fn handle_members(&mut self, view: MembersView, outputs: &mut Vec<Output>) {
@@ -263,12 +262,12 @@ impl Machine {
         if let Some(leadership) = &mut self.leadership {
             leadership.handle_members(self.now, &self.members);
         }
-        self.words.handle_members(self.now, &self.members);
-        self.forget_strangers();
+        self.releases.handle_members(self.now, &self.members);
+        self.forget_unknown_nodes();
     }
 
     /// Keeps what is remembered as small as the cluster is.
-    fn forget_strangers(&mut self) {
+    fn forget_unknown_nodes(&mut self) {
         let known: BTreeSet<NodeId> = self.members.nodes().chain(self.view.voters.iter().copied()).collect();
         self.contacts.retain(|node, _| known.contains(node));
         self.renewals.retain_nodes(|node| known.contains(&node) || node == self.me);
@@ -282,9 +281,9 @@ impl Machine {
             Message::Heartbeat(heartbeat) if self.is_peer(from) => self.handle_heartbeat(from, heartbeat),
             Message::Heartbeat(_) => {}
             Message::Round(round) => {
-                if round.term > self.heard_term {
-                    self.heard_term = round.term;
-                    self.holder.hasten(self.now);
+                if round.term > self.highest_round_term {
+                    self.highest_round_term = round.term;
+                    self.holder.send_soon(self.now);
                 }
                 self.handle_round(from, round, outputs);
             }
@@ -300,13 +299,17 @@ impl Machine {
                     if node == self.me {
                         self.handle_grant(from, &grant, outputs);
                     } else if self.is_peer(node) {
-                        outputs.push(Output::Send { to: node, message: Message::Grant(grant), over: Over::AsAsked });
+                        outputs.push(Output::Send {
+                            to: node,
+                            message: Message::Grant(grant),
+                            over: PathPolicy::SameAsRequest,
+                        });
                     }
                 }
             }
             Message::Released(released) => {
                 if self.is_peer(released.node) || released.node == self.me {
-                    self.words.handle_released(self.now, released, &self.members);
+                    self.releases.handle_released(self.now, released, &self.members);
                 }
             }
         }
@@ -323,9 +326,9 @@ impl Machine {
         self.remember_renewal(from, heartbeat, None);
     }
 
-    fn remember_renewal(&mut self, of: NodeId, heartbeat: Heartbeat, by: Option<NodeId>) {
+    fn remember_renewal(&mut self, node: NodeId, heartbeat: Heartbeat, relay: Option<NodeId>) {
         let after_round = self.leadership.as_ref().map_or(0, Leadership::last_round);
-        self.renewals.handle_heartbeat(self.now, of, heartbeat, after_round, by);
+        self.renewals.handle_heartbeat(self.now, node, heartbeat, after_round, relay);
     }
 
     /// Leases 26: from a node, to be brought to the leader, or to the leader from a voter.
@@ -337,40 +340,40 @@ impl Machine {
             self.contacts.insert(node, self.now);
             self.remember_renewal(node, renewal, Some(from));
             if node == from {
-                self.gather(node, renewal, outputs);
+                self.queue_for_relay(node, renewal, outputs);
             }
         }
     }
 
     /// Who leads has it already.
-    fn gather(&mut self, node: NodeId, renewal: Heartbeat, outputs: &mut Vec<Output>) {
+    fn queue_for_relay(&mut self, node: NodeId, renewal: Heartbeat, outputs: &mut Vec<Output>) {
         if self.view.leading {
             return;
         }
-        if self.broken.answer_what_is_brought {
+        if self.faults.grant_relayed_renewals {
             let Heartbeat { incarnation, number, sent, .. } = renewal;
             let (lease_ms, commit_index) = (self.members.lease_ms_of(node), self.view.commit_index);
             let grant = Grant { term: self.view.term, incarnation, number, sent, lease_ms, commit_index };
-            self.send(node, Message::Grant(grant), Over::AsAsked, outputs);
+            self.send(node, Message::Grant(grant), PathPolicy::SameAsRequest, outputs);
         }
-        self.carrier.gather(self.now, node, renewal, self.members.delay_ms());
+        self.relay.push(self.now, node, renewal, self.members.delay_ms());
     }
 
-    fn bring_renewals(&mut self, outputs: &mut Vec<Output>) {
-        for renewals in self.carrier.take_due(self.now) {
+    fn forward_renewals(&mut self, outputs: &mut Vec<Output>) {
+        for renewals in self.relay.take_due(self.now) {
             // Who is not answered asks again.
             if let Some(to) = self.view.leader.filter(|leader| *leader != self.me) {
-                outputs.push(Output::Send { to, message: Message::Renewals(renewals), over: Over::One });
+                outputs.push(Output::Send { to, message: Message::Renewals(renewals), over: PathPolicy::One });
             }
         }
     }
 
     fn handle_round(&mut self, from: NodeId, round: Round, outputs: &mut Vec<Output>) {
         let ack = self.promise.acknowledge(self.now, self.view.term, round);
-        let is_late = self.broken.acknowledge_lower_terms && round.term < self.view.term;
+        let is_late = self.faults.acknowledge_lower_terms && round.term < self.view.term;
         let late = is_late.then_some(RoundAck { term: round.term, number: round.number, lower_ack_age_ns: 0 });
         if let Some(ack) = ack.or(late) {
-            self.send(from, Message::RoundAck(ack), Over::AsAsked, outputs);
+            self.send(from, Message::RoundAck(ack), PathPolicy::SameAsRequest, outputs);
         }
     }
 
@@ -385,68 +388,70 @@ impl Machine {
     fn send_heartbeat(&mut self, outputs: &mut Vec<Output>) {
         let over = self.members.handed_over(self.me).map(|number| (number, self.members.longest_lease_ms()));
         let (term, delay_ms) = (self.view.term, self.members.delay_ms());
-        let is_answered = self.holder.is_answered();
-        let is_missed = self.holder.is_carried() && !is_answered;
-        let (leader, carrier) = (self.granted_by.filter(|_| is_answered), self.carrier().filter(|_| is_answered));
-        let Some(heartbeat) = self.holder.take_heartbeat(self.now, term, delay_ms, over, carrier.is_some()) else {
+        let is_granted = self.holder.is_last_granted();
+        let is_missed = self.holder.is_relayed() && !is_granted;
+        let (leader, relay) = (self.granted_by.filter(|_| is_granted), self.relay_node().filter(|_| is_granted));
+        let Some(heartbeat) = self.holder.take_heartbeat(self.now, term, delay_ms, over, relay.is_some()) else {
             return;
         };
         self.handle_heartbeat(self.me, heartbeat);
-        if let Some(carrier) = carrier {
-            return self.renew_by(carrier, heartbeat, outputs);
+        if let Some(relay) = relay {
+            return self.renew_via_relay(relay, heartbeat, outputs);
         }
-        self.misses += u64::from(is_missed);
-        for to in self.hearers(leader, heartbeat.number) {
+        self.relay_misses += u64::from(is_missed);
+        for to in self.heartbeat_recipients(leader, heartbeat.number) {
             // Who does not vote is heard by this voter over all of them, and so it knows one that works.
-            let hears_enough = Some(to) == leader || !self.view.voters.contains(&to);
-            let over = if hears_enough { Over::One } else { Over::All };
+            let one_path_suffices = Some(to) == leader || !self.view.voters.contains(&to);
+            let over = if one_path_suffices { PathPolicy::One } else { PathPolicy::All };
             outputs.push(Output::Send { to, message: Message::Heartbeat(heartbeat), over });
         }
     }
 
     /// The voter by way of which this node renews, where members are many.
-    fn carrier(&self) -> Option<NodeId> {
-        let leader = self.view.leader.filter(|_| self.members.are_many())?;
-        Some(carrier_of(self.me, &self.view.voters, leader, self.misses))
+    fn relay_node(&self) -> Option<NodeId> {
+        let leader = self.view.leader.filter(|_| self.members.uses_relays())?;
+        Some(relay_for(self.me, &self.view.voters, leader, self.relay_misses))
     }
 
-    fn renew_by(&mut self, carrier: NodeId, renewal: Heartbeat, outputs: &mut Vec<Output>) {
-        if carrier == self.me {
-            return self.gather(self.me, renewal, outputs);
+    fn renew_via_relay(&mut self, relay: NodeId, renewal: Heartbeat, outputs: &mut Vec<Output>) {
+        if relay == self.me {
+            return self.queue_for_relay(self.me, renewal, outputs);
         }
         let message = Message::Renewals(vec![(self.me, renewal)]);
-        outputs.push(Output::Send { to: carrier, message, over: Over::One });
+        outputs.push(Output::Send { to: relay, message, over: PathPolicy::One });
     }
 
     /// Not all members vote.
-    fn is_large(&self) -> bool {
+    fn has_non_voters(&self) -> bool {
         let voters = &self.view.voters;
         !voters.is_empty() && self.members.nodes().any(|node| !voters.contains(&node))
     }
 
     /// Every voter, any of which may lead next; of a voter also every other member, active or Down, that it may know who is there. Where not all
-    /// vote, what a node says and hears does not grow with their number: while `leader` answers, the others hear one heartbeat in [`OTHERS_HEAR`].
-    fn hearers(&self, leader: Option<NodeId>, number: u64) -> Vec<NodeId> {
-        let (voters, is_large) = (&self.view.voters, self.is_large());
+    /// vote, what a node says and hears does not grow with their number: while `leader` answers, the others hear one heartbeat in [`BROADCAST_EVERY`].
+    fn heartbeat_recipients(&self, leader: Option<NodeId>, number: u64) -> Vec<NodeId> {
+        let (voters, has_non_voters) = (&self.view.voters, self.has_non_voters());
         let others = |node: &NodeId| *node != self.me;
-        if is_large && !number.is_multiple_of(OTHERS_HEAR) && leader.is_some() {
+        if has_non_voters && !number.is_multiple_of(BROADCAST_EVERY) && leader.is_some() {
             return leader.into_iter().filter(others).collect();
         }
-        let hears_all = |_: &NodeId| !is_large || voters.contains(&self.me);
-        let hearers: BTreeSet<NodeId> = self.members.nodes().filter(hears_all).chain(voters.iter().copied()).collect();
-        hearers.into_iter().filter(others).collect()
+        let sends_to_all = |_: &NodeId| !has_non_voters || voters.contains(&self.me);
+        let recipients: BTreeSet<NodeId> =
+            self.members.nodes().filter(sends_to_all).chain(voters.iter().copied()).collect();
+        recipients.into_iter().filter(others).collect()
     }
 
-    fn lead(&mut self, outputs: &mut Vec<Output>) {
+    fn advance_leadership(&mut self, outputs: &mut Vec<Output>) {
         while let Some(mut leadership) = self.leadership.take() {
-            let known = Knowledge {
+            let context = LeaderContext {
                 me: self.me,
                 view: &self.view,
                 members: &self.members,
                 voters_changed: self.voters_changed,
-                broken: &self.broken,
+                faults: &self.faults,
             };
-            let actions = leadership.advance(self.now, !self.gathers, &known, &mut self.renewals, &mut self.words);
+            let actions =
+                leadership.advance(self.now, !self.is_batching, &context, &mut self.renewals, &mut self.releases);
             let term = leadership.term();
             self.leadership = Some(leadership);
             if actions.is_empty() {
@@ -467,7 +472,7 @@ impl Machine {
     fn report_unresponsive(&mut self, outputs: &mut Vec<Output>) {
         let leadership = self.leadership.as_ref();
         let voters =
-            leadership.map_or_else(Vec::new, |leadership| leadership.unresponsive(self.now, &self.knowledge()));
+            leadership.map_or_else(Vec::new, |leadership| leadership.unresponsive(self.now, &self.leader_context()));
         if voters != self.unresponsive {
             self.unresponsive.clone_from(&voters);
             outputs.push(Output::Unresponsive(voters));
@@ -475,7 +480,7 @@ impl Machine {
     }
 
     /// What this node says to itself never leaves it.
-    fn send(&mut self, to: NodeId, message: Message, over: Over, outputs: &mut Vec<Output>) {
+    fn send(&mut self, to: NodeId, message: Message, over: PathPolicy, outputs: &mut Vec<Output>) {
         if to == self.me {
             self.handle_message(to, message, outputs);
         } else {

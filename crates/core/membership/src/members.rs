@@ -1,7 +1,7 @@
 //! The applied state's view of the members, in a form that answers the machine's questions.
 
 use crate::input::{MembersView, OwnLease};
-use crate::timing::{DEFAULT_DELAY_MS, LEAST_DELAY_MS, MAX_LEASE_MS, MOST_DELAY_MS};
+use crate::timing::{DEFAULT_DELAY_MS, MAX_DELAY_MS, MAX_LEASE_MS, MIN_DELAY_MS};
 use model::{Incarnation, NodeId};
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ pub(crate) struct Members {
     own: BTreeMap<NodeId, (u64, u64)>,
     /// The number of the last hand-over of each of them that is over.
     handed_over: BTreeMap<NodeId, u32>,
-    are_many: bool,
+    uses_relays: bool,
 }
 
 impl Members {
@@ -24,8 +24,8 @@ impl Members {
     pub(crate) fn unknown() -> Members {
         let (active, distant) = (BTreeMap::new(), BTreeMap::new());
         let (own, handed_over) = (BTreeMap::new(), BTreeMap::new());
-        let (delay_ms, are_many) = (DEFAULT_DELAY_MS, false);
-        Members { active, delay_ms, lease_ms: 0, longest_lease_ms: 0, distant, own, handed_over, are_many }
+        let (delay_ms, uses_relays) = (DEFAULT_DELAY_MS, false);
+        Members { active, delay_ms, lease_ms: 0, longest_lease_ms: 0, distant, own, handed_over, uses_relays }
     }
 
     pub(crate) fn new(view: MembersView) -> Members {
@@ -34,8 +34,8 @@ impl Members {
             view.distant.into_iter().map(|(node, far_ms)| (node, far_ms.min(MAX_LEASE_MS).max(lease_ms))).collect();
         let farthest_ms = distant.values().copied().max().unwrap_or(0);
         let longest_lease_ms = view.longest_lease_ms.min(MAX_LEASE_MS).max(lease_ms).max(farthest_ms);
-        let over = view.own_leases.iter().filter(|own| own.lease_ms <= lease_ms);
-        let handed_over = over.map(|own| (own.node, own.hand_over)).collect();
+        let completed = view.own_leases.iter().filter(|own| own.lease_ms <= lease_ms);
+        let handed_over = completed.map(|own| (own.node, own.hand_over)).collect();
         let own = |OwnLease { node, lease_ms: own, longest_lease_ms: longest, .. }| {
             let own = own.min(MAX_LEASE_MS).max(lease_ms);
             (node, (own, longest.min(MAX_LEASE_MS).max(longest_lease_ms).max(own)))
@@ -43,19 +43,19 @@ impl Members {
         let delay_ms = if view.delay_ms == 0 { DEFAULT_DELAY_MS } else { view.delay_ms };
         Members {
             active: view.members.into_iter().map(|member| (member.node, member.active)).collect(),
-            delay_ms: delay_ms.clamp(LEAST_DELAY_MS, MOST_DELAY_MS),
+            delay_ms: delay_ms.clamp(MIN_DELAY_MS, MAX_DELAY_MS),
             lease_ms,
             longest_lease_ms,
             distant,
             own: view.own_leases.into_iter().map(own).collect(),
             handed_over,
-            are_many: view.are_many,
+            uses_relays: view.uses_relays,
         }
     }
 
     /// Voters bring the renewals to the leader (leases 26).
-    pub(crate) fn are_many(&self) -> bool {
-        self.are_many
+    pub(crate) fn uses_relays(&self) -> bool {
+        self.uses_relays
     }
 
     pub(crate) fn contains(&self, node: NodeId) -> bool {

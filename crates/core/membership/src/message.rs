@@ -3,7 +3,7 @@
 use model::{BootTime, Incarnation, NodeId, Released};
 
 /// Renewals or grants in one datagram.
-pub const CARRIED_MOST: usize = 12;
+pub const RELAY_BATCH_MAX: usize = 12;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Message {

@@ -5,12 +5,12 @@ use model::{BootTime, Incarnation, NodeId, Released};
 
 /// Over which of the networks that two nodes share a message goes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Over {
+pub enum PathPolicy {
     /// One that works: a node that misses the answer says it again, over all.
     One,
     All,
     /// It is an answer: as its question came.
-    AsAsked,
+    SameAsRequest,
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -18,7 +18,7 @@ pub enum Output {
     Send {
         to: NodeId,
         message: Message,
-        over: Over,
+        over: PathPolicy,
     },
     /// This node's lease: held until `until` on its own boot clock; start nothing before `index` is applied (leases 7).
     Lease {

@@ -8,7 +8,7 @@ use model::{BootTime, Incarnation, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Incarnations remembered per node: the active one, the next one, and late datagrams of earlier ones.
-const KEPT_PER_NODE: usize = 4;
+const INCARNATIONS_PER_NODE_MAX: usize = 4;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Renewal {
@@ -18,13 +18,13 @@ pub(crate) struct Renewal {
     /// The round begun last when it arrived: only a later one may serve it (leases 3).
     pub after_round: u64,
     /// Who has brought it, and takes the answer (leases 26).
-    pub by: Option<NodeId>,
-    pub answered: bool,
+    pub relay: Option<NodeId>,
+    pub is_granted: bool,
 }
 
 #[derive(Default)]
 pub(crate) struct Renewals {
-    heard: BTreeMap<NodeId, Vec<Renewal>>,
+    received: BTreeMap<NodeId, Vec<Renewal>>,
     /// Nodes with a renewal that is not answered: of many nodes few wait at a time.
     unanswered: BTreeSet<NodeId>,
 }
@@ -37,27 +37,29 @@ impl Renewals {
         node: NodeId,
         heartbeat: Heartbeat,
         after_round: u64,
-        by: Option<NodeId>,
+        relay: Option<NodeId>,
     ) {
-        let renewal = Renewal { heartbeat, arrived: now, after_round, by, answered: false };
-        let heard = self.heard.entry(node).or_default();
+        let renewal = Renewal { heartbeat, arrived: now, after_round, relay, is_granted: false };
+        let received = self.received.entry(node).or_default();
         self.unanswered.insert(node);
-        if let Some(known) = heard.iter_mut().find(|known| known.heartbeat.incarnation == heartbeat.incarnation) {
-            if known.heartbeat.number < heartbeat.number {
-                *known = renewal;
+        if let Some(existing) =
+            received.iter_mut().find(|existing| existing.heartbeat.incarnation == heartbeat.incarnation)
+        {
+            if existing.heartbeat.number < heartbeat.number {
+                *existing = renewal;
             }
             return;
         }
-        if heard.len() == KEPT_PER_NODE
-            && let Some(oldest) = (0..heard.len()).min_by_key(|position| heard[*position].arrived)
+        if received.len() == INCARNATIONS_PER_NODE_MAX
+            && let Some(oldest) = (0..received.len()).min_by_key(|position| received[*position].arrived)
         {
-            heard.remove(oldest);
+            received.remove(oldest);
         }
-        heard.push(renewal);
+        received.push(renewal);
     }
 
     fn get(&self, node: NodeId, incarnation: Incarnation) -> Option<&Renewal> {
-        self.heard.get(&node)?.iter().find(|renewal| renewal.heartbeat.incarnation == incarnation)
+        self.received.get(&node)?.iter().find(|renewal| renewal.heartbeat.incarnation == incarnation)
     }
 
     /// The newest heartbeat that says how long a lease can still run after this hand-over (leases 17), and when it arrived.
@@ -68,14 +70,14 @@ impl Renewals {
     }
 
     /// The renewal that waits for an answer which would still be of use: a lease from it would not be over already.
-    pub(crate) fn waiting(
+    pub(crate) fn pending(
         &self,
         now: BootTime,
         node: NodeId,
         incarnation: Incarnation,
         lease_ms: u64,
     ) -> Option<&Renewal> {
-        self.get(node, incarnation).filter(|renewal| !renewal.answered && renewal.arrived.plus_ms(lease_ms) > now)
+        self.get(node, incarnation).filter(|renewal| !renewal.is_granted && renewal.arrived.plus_ms(lease_ms) > now)
     }
 
     /// In order.
@@ -83,27 +85,27 @@ impl Renewals {
         self.unanswered.iter().copied()
     }
 
-    pub(crate) fn answer(&mut self, node: NodeId, incarnation: Incarnation) {
-        let Some(heard) = self.heard.get_mut(&node) else { return };
-        for renewal in heard.iter_mut().filter(|renewal| renewal.heartbeat.incarnation == incarnation) {
-            renewal.answered = true;
+    pub(crate) fn mark_granted(&mut self, node: NodeId, incarnation: Incarnation) {
+        let Some(received) = self.received.get_mut(&node) else { return };
+        for renewal in received.iter_mut().filter(|renewal| renewal.heartbeat.incarnation == incarnation) {
+            renewal.is_granted = true;
         }
-        if heard.iter().all(|renewal| renewal.answered) {
+        if received.iter().all(|renewal| renewal.is_granted) {
             self.unanswered.remove(&node);
         }
     }
 
     /// A new leadership counts its rounds from 1: each of them begins after all that was heard before it.
     pub(crate) fn handle_new_leadership(&mut self) {
-        for renewal in self.heard.values_mut().flatten() {
+        for renewal in self.received.values_mut().flatten() {
             renewal.after_round = 0;
         }
     }
 
     /// Another incarnation of the node was heard later than this one.
-    pub(crate) fn is_succeeded(&self, node: NodeId, incarnation: Incarnation) -> bool {
+    pub(crate) fn is_superseded(&self, node: NodeId, incarnation: Incarnation) -> bool {
         let last = self.get(node, incarnation).map(|renewal| renewal.arrived);
-        self.heard
+        self.received
             .get(&node)
             .into_iter()
             .flatten()
@@ -111,7 +113,7 @@ impl Renewals {
     }
 
     pub(crate) fn retain_nodes(&mut self, keep: impl Fn(NodeId) -> bool) {
-        self.heard.retain(|node, _| keep(*node));
+        self.received.retain(|node, _| keep(*node));
         self.unanswered.retain(|node| keep(*node));
     }
 }

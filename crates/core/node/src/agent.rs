@@ -1,12 +1,12 @@
 //! The agent: compares what the state wants of this node with what its resource host was told and has said, and acts on the
 //! difference. Level-triggered: it may look at any resource at any time, and looking twice does nothing twice.
 
-use crate::broken::Broken;
-use crate::handing_over::AttemptMemory;
 use crate::host::{HostCommand, HostEvent};
+use crate::injected_faults::InjectedFaults;
+use crate::upgrade::hand_over::InheritedAttempt;
 use cluster_state::State;
 use cluster_state::command::{ReportAges, ReportStatus, ResourceReport};
-use cluster_state::outcome::{Demand, Wanted};
+use cluster_state::outcome::{Assignment, Demand};
 use model::{Attempt, BootTime, Epoch, GroupId, Incarnation, NodeId, ResourceId};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Reports that the state does not show yet are sent again after this.
 const RESEND_MS: u64 = 200;
 /// When the files of as many bytes are in one entry of the log, the rest waits for the next one: a message between nodes has a limit.
-const FILE_BYTES_OF_AN_ENTRY: usize = 8 * 1024 * 1024;
+const ENTRY_FILE_BYTES_MAX: usize = 8 * 1024 * 1024;
 
 pub(crate) struct Agent {
     me: NodeId,
@@ -29,11 +29,11 @@ pub(crate) struct Agent {
     unsent: BTreeSet<ResourceId>,
     resend_at: Option<BootTime>,
     /// Their host died, and the next one has yet to end what of them runs elsewhere.
-    left_elsewhere: BTreeSet<ResourceId>,
+    external_leftovers: BTreeSet<ResourceId>,
     stopping: bool,
     /// Starts nothing for the moment: the service hands over (leases 14).
     paused: bool,
-    broken: Broken,
+    faults: InjectedFaults,
 }
 
 /// The latest attempt of a resource that this node has had to do with.
@@ -44,14 +44,14 @@ struct KnownAttempt {
     group: Option<GroupId>,
     starts_elsewhere: bool,
     /// What the host was told last; `None`: it was never told to start it, and never will be.
-    told: Option<Demand>,
+    last_demand: Option<Demand>,
     /// The host was told to keep it even when its health checks fail.
     in_maintenance: bool,
     /// Nothing of it is left.
     gone: bool,
     /// When this node learned of it, and when its host was told to start it.
-    seen: BootTime,
-    started: BootTime,
+    seen_at: BootTime,
+    started_at: BootTime,
     sequence: u64,
     /// Said by the host and not yet shown by the state, oldest first.
     reports: Vec<ResourceReport>,
@@ -69,15 +69,15 @@ impl Agent {
             unconfirmed: BTreeSet::new(),
             unsent: BTreeSet::new(),
             resend_at: None,
-            left_elsewhere: BTreeSet::new(),
+            external_leftovers: BTreeSet::new(),
             stopping: false,
             paused: false,
-            broken: Broken::default(),
+            faults: InjectedFaults::default(),
         }
     }
 
-    pub(crate) fn break_rules(&mut self, broken: Broken) {
-        self.broken = broken;
+    pub(crate) fn inject_faults(&mut self, faults: InjectedFaults) {
+        self.faults = faults;
     }
 
     /// The host is letting go of everything for good: its last word counts, not what single resources say on the way.
@@ -88,22 +88,22 @@ impl Agent {
     }
 
     /// Goes on where another program stopped, with the same host (leases 15). It holds no lease yet.
-    pub(crate) fn continued(me: NodeId, incarnation: Incarnation, attempts: Vec<AttemptMemory>) -> Agent {
+    pub(crate) fn from_inherited(me: NodeId, incarnation: Incarnation, attempts: Vec<InheritedAttempt>) -> Agent {
         let mut agent = Agent::new(me, incarnation);
         agent.host_ready = true;
-        for memory in attempts {
-            let AttemptMemory {
+        for inherited in attempts {
+            let InheritedAttempt {
                 resource,
                 attempt,
                 epoch,
-                told,
+                last_demand,
                 in_maintenance,
                 gone,
-                seen,
-                started,
+                seen_at,
+                started_at,
                 sequence,
                 reports,
-            } = memory;
+            } = inherited;
             if !reports.is_empty() {
                 agent.unconfirmed.insert(resource);
                 agent.unsent.insert(resource);
@@ -114,11 +114,11 @@ impl Agent {
                 group: None,
                 // Known with the group.
                 starts_elsewhere: false,
-                told,
+                last_demand,
                 in_maintenance,
                 gone,
-                seen,
-                started,
+                seen_at,
+                started_at,
                 sequence,
                 reports,
             };
@@ -127,22 +127,22 @@ impl Agent {
         agent
     }
 
-    /// Everything that [`Agent::continued`] needs.
-    pub(crate) fn memory(&self) -> Vec<AttemptMemory> {
+    /// Everything that [`Agent::from_inherited`] needs.
+    pub(crate) fn exported(&self) -> Vec<InheritedAttempt> {
         let attempts = self.attempts.iter();
-        let memory = attempts.map(|(resource, known)| AttemptMemory {
+        let exported = attempts.map(|(resource, known)| InheritedAttempt {
             resource: *resource,
             attempt: known.attempt,
             epoch: known.epoch,
-            told: known.told,
+            last_demand: known.last_demand,
             in_maintenance: known.in_maintenance,
             gone: known.gone,
-            seen: known.seen,
-            started: known.started,
+            seen_at: known.seen_at,
+            started_at: known.started_at,
             sequence: known.sequence,
             reports: known.reports.clone(),
         });
-        memory.collect()
+        exported.collect()
     }
 
     pub(crate) fn pause(&mut self, paused: bool) {
@@ -174,34 +174,34 @@ impl Agent {
         match event {
             HostEvent::Ready => {
                 self.host_ready = true;
-                let ended = std::mem::take(&mut self.left_elsewhere);
-                self.died_with_host(ended);
+                let ended = std::mem::take(&mut self.external_leftovers);
+                self.fail_attempts(ended);
             }
-            HostEvent::Report(report) => self.take_report(report),
-            HostEvent::Died => self.host_died(),
+            HostEvent::Report(report) => self.queue_report(report),
+            HostEvent::Died => self.handle_host_died(),
         }
     }
 
     /// Looks at `resources` and, where it was not possible to start before, at those left over.
-    pub(crate) fn look(
+    pub(crate) fn reconcile(
         &mut self,
         state: &State,
         now: BootTime,
         resources: &[ResourceId],
         commands: &mut Vec<HostCommand>,
     ) {
-        let earlier = commands.len();
+        let first_new = commands.len();
         for &resource in resources {
-            self.look_at(state, now, resource, commands);
+            self.reconcile_resource(state, now, resource, commands);
         }
         if self.may_start(state, now) {
             for resource in Vec::from_iter(self.deferred.keys().copied()) {
-                self.look_at(state, now, resource, commands);
+                self.reconcile_resource(state, now, resource, commands);
                 self.deferred.remove(&resource);
             }
         }
         // Of what begins together, groups of higher priority are told first (policies 8.17).
-        commands[earlier..].sort_by_cached_key(|command| match command {
+        commands[first_new..].sort_by_cached_key(|command| match command {
             HostCommand::Start(spec) => Reverse(state.start_priority(spec.group)),
             HostCommand::Stop { .. } | HostCommand::Terminate { .. } => Reverse(u32::MAX),
             // After the start of the attempt.
@@ -210,11 +210,11 @@ impl Agent {
     }
 
     /// Looks at everything the state wants of this node, and at everything it knows: after a snapshot.
-    pub(crate) fn look_at_all(&mut self, state: &State, now: BootTime, commands: &mut Vec<HostCommand>) {
+    pub(crate) fn reconcile_all(&mut self, state: &State, now: BootTime, commands: &mut Vec<HostCommand>) {
         let known: Vec<ResourceId> = self.attempts.keys().copied().collect();
         known.into_iter().for_each(|resource| self.forget_deleted(state, resource));
-        let wanted: Vec<ResourceId> = state.wanted(self.me).into_iter().map(|wanted| wanted.resource).collect();
-        self.look(state, now, &wanted, commands);
+        let wanted: Vec<ResourceId> = state.assignments(self.me).into_iter().map(|wanted| wanted.resource).collect();
+        self.reconcile(state, now, &wanted, commands);
     }
 
     /// leases 7: a lease that is held, the index of its grant applied, and a host to start it.
@@ -223,12 +223,18 @@ impl Agent {
             && !self.paused
             && self.host_ready
             && self.lease.is_some_and(|(until, index)| {
-                now < until && (state.index() >= index || self.broken.start_before_grant_index)
+                now < until && (state.index() >= index || self.faults.start_before_grant_index)
             })
     }
 
-    fn look_at(&mut self, state: &State, now: BootTime, resource: ResourceId, commands: &mut Vec<HostCommand>) {
-        let Some((node, wanted)) = state.wanted_for(resource) else { return self.forget_deleted(state, resource) };
+    fn reconcile_resource(
+        &mut self,
+        state: &State,
+        now: BootTime,
+        resource: ResourceId,
+        commands: &mut Vec<HostCommand>,
+    ) {
+        let Some((node, wanted)) = state.assignment_for(resource) else { return self.forget_deleted(state, resource) };
         if node != self.me || state.active_incarnation(self.me) != Some(self.incarnation) {
             return;
         }
@@ -240,17 +246,17 @@ impl Agent {
             (false, Demand::Run) => self.start(state, now, &wanted, commands),
             // It was to be stopped before this node began with it: nothing of it exists, and it must not be started later.
             (false, Demand::Wait | Demand::Stop | Demand::Terminate) => self.never_start(&wanted),
-            (true, Demand::Run) => self.regroup(&wanted, commands),
+            (true, Demand::Run) => self.sync_group(&wanted, commands),
             (true, Demand::Wait) => {}
-            (true, demand) => self.change(&wanted, demand, commands),
+            (true, demand) => self.send_stop(&wanted, demand, commands),
         }
-        self.maintain(&wanted, commands);
+        self.sync_maintenance(&wanted, commands);
     }
 
     /// An attempt begins with health checks that count.
-    fn maintain(&mut self, wanted: &Wanted, commands: &mut Vec<HostCommand>) {
+    fn sync_maintenance(&mut self, wanted: &Assignment, commands: &mut Vec<HostCommand>) {
         let Some(known) = self.attempts.get_mut(&wanted.resource) else { return };
-        let runs = known.attempt == wanted.attempt && known.told == Some(Demand::Run) && !known.gone;
+        let runs = known.attempt == wanted.attempt && known.last_demand == Some(Demand::Run) && !known.gone;
         if runs && known.in_maintenance != wanted.in_maintenance {
             known.in_maintenance = wanted.in_maintenance;
             let (resource, attempt, on) = (wanted.resource, wanted.attempt, wanted.in_maintenance);
@@ -260,47 +266,47 @@ impl Agent {
 
     /// A resource is deleted only when nothing of it is left, so nobody asks about its attempts any more.
     fn forget_deleted(&mut self, state: &State, resource: ResourceId) {
-        if state.reported(resource).is_none() && self.attempts.get(&resource).is_some_and(|known| known.gone) {
+        if state.last_report(resource).is_none() && self.attempts.get(&resource).is_some_and(|known| known.gone) {
             self.attempts.remove(&resource);
         }
     }
 
-    fn start(&mut self, state: &State, now: BootTime, wanted: &Wanted, commands: &mut Vec<HostCommand>) {
+    fn start(&mut self, state: &State, now: BootTime, wanted: &Assignment, commands: &mut Vec<HostCommand>) {
         if !self.may_start(state, now) {
             self.deferred.entry(wanted.resource).or_insert(now);
             return;
         }
-        let Some(spec) = state.start_of(wanted.resource) else { return };
+        let Some(spec) = state.start_spec(wanted.resource) else { return };
         debug_assert_eq!(spec.attempt, wanted.attempt);
-        let seen = self.deferred.remove(&wanted.resource).unwrap_or(now);
-        self.remember(wanted, Some(Demand::Run), [seen, now]);
+        let seen_at = self.deferred.remove(&wanted.resource).unwrap_or(now);
+        self.track_attempt(wanted, Some(Demand::Run), [seen_at, now]);
         commands.push(HostCommand::Start(Box::new(spec)));
     }
 
     /// The host's last word has to list the group that the resource is in now (leases 9).
-    fn regroup(&mut self, wanted: &Wanted, commands: &mut Vec<HostCommand>) {
+    fn sync_group(&mut self, wanted: &Assignment, commands: &mut Vec<HostCommand>) {
         let Some(known) = self.attempts.get_mut(&wanted.resource) else { return };
-        let runs = known.told == Some(Demand::Run) && !known.gone;
+        let runs = known.last_demand == Some(Demand::Run) && !known.gone;
         if runs && known.group != Some(wanted.group) {
             known.group = Some(wanted.group);
             known.starts_elsewhere = wanted.starts_elsewhere;
-            let Wanted { resource, attempt, group, group_epoch: epoch, .. } = *wanted;
+            let Assignment { resource, attempt, group, group_epoch: epoch, .. } = *wanted;
             commands.push(HostCommand::ChangeGroup { resource, attempt, group, epoch });
         }
     }
 
-    fn never_start(&mut self, wanted: &Wanted) {
-        self.remember(wanted, None, [BootTime(0); 2]);
-        self.say(wanted.resource, ReportStatus::Gone, "it was never started");
+    fn never_start(&mut self, wanted: &Assignment) {
+        self.track_attempt(wanted, None, [BootTime(0); 2]);
+        self.synthesize_report(wanted.resource, ReportStatus::Gone, "it was never started");
     }
 
-    fn change(&mut self, wanted: &Wanted, demand: Demand, commands: &mut Vec<HostCommand>) {
+    fn send_stop(&mut self, wanted: &Assignment, demand: Demand, commands: &mut Vec<HostCommand>) {
         let Some(known) = self.attempts.get_mut(&wanted.resource) else { return };
-        let Some(told) = known.told else { return };
-        if known.gone || told == demand || demand == Demand::Run || told == Demand::Terminate {
+        let Some(last_demand) = known.last_demand else { return };
+        if known.gone || last_demand == demand || demand == Demand::Run || last_demand == Demand::Terminate {
             return;
         }
-        known.told = Some(demand);
+        known.last_demand = Some(demand);
         let (resource, attempt) = (wanted.resource, wanted.attempt);
         commands.push(match demand {
             Demand::Terminate => HostCommand::Terminate { resource, attempt },
@@ -308,24 +314,29 @@ impl Agent {
         });
     }
 
-    fn remember(&mut self, wanted: &Wanted, told: Option<Demand>, [seen, started]: [BootTime; 2]) {
+    fn track_attempt(
+        &mut self,
+        wanted: &Assignment,
+        last_demand: Option<Demand>,
+        [seen_at, started_at]: [BootTime; 2],
+    ) {
         let known = KnownAttempt {
             attempt: wanted.attempt,
             epoch: wanted.epoch,
             group: Some(wanted.group),
             starts_elsewhere: wanted.starts_elsewhere,
-            told,
+            last_demand,
             in_maintenance: false,
             gone: false,
-            seen,
-            started,
+            seen_at,
+            started_at,
             sequence: 0,
             reports: Vec::new(),
         };
         self.attempts.insert(wanted.resource, known);
     }
 
-    fn take_report(&mut self, report: ResourceReport) {
+    fn queue_report(&mut self, report: ResourceReport) {
         let Some(known) = self.attempts.get_mut(&report.resource) else { return };
         // When nothing of it is left, there is nothing more to say: a host that died may still be heard.
         let late = known.gone || report.sequence <= known.sequence;
@@ -341,7 +352,7 @@ impl Agent {
     }
 
     /// A report of the agent's own about an attempt that no host speaks for.
-    fn say(&mut self, resource: ResourceId, status: ReportStatus, message: &str) {
+    fn synthesize_report(&mut self, resource: ResourceId, status: ReportStatus, message: &str) {
         let Some(known) = self.attempts.get(&resource) else { return };
         let report = ResourceReport {
             resource,
@@ -354,22 +365,22 @@ impl Agent {
             ages: ReportAges::default(),
             file: None,
         };
-        self.take_report(report);
+        self.queue_report(report);
     }
 
     /// The guard has ended what the host ran: each attempt's fate is known, and none is started again. What a resource has others run is
     /// ended by the next host, before that is ready.
-    fn host_died(&mut self) {
+    fn handle_host_died(&mut self) {
         self.host_ready = false;
         let running = self.attempts.iter().filter(|(_, known)| !known.gone);
         let (elsewhere, ended): (Vec<_>, Vec<_>) = running.partition(|(_, known)| known.starts_elsewhere);
-        self.left_elsewhere = elsewhere.into_iter().map(|(resource, _)| *resource).collect();
-        self.died_with_host(ended.into_iter().map(|(resource, _)| *resource).collect());
+        self.external_leftovers = elsewhere.into_iter().map(|(resource, _)| *resource).collect();
+        self.fail_attempts(ended.into_iter().map(|(resource, _)| *resource).collect());
     }
 
-    fn died_with_host(&mut self, attempts: BTreeSet<ResourceId>) {
+    fn fail_attempts(&mut self, attempts: BTreeSet<ResourceId>) {
         for resource in attempts {
-            self.say(
+            self.synthesize_report(
                 resource,
                 ReportStatus::Failed { gone: true },
                 "the resource host died, and everything it ran was ended",
@@ -380,17 +391,17 @@ impl Agent {
     /// Reports the state does not show: new ones at once, with all of their resource, which count in order; the others again
     /// after a while, so that a slow log is not filled with repetitions when many resources report.
     pub(crate) fn due_reports(&mut self, state: &State, now: BootTime) -> Vec<ResourceReport> {
-        let again = self.resend_at.is_some_and(|at| now >= at);
-        if !again && self.unsent.is_empty() {
+        let is_resend = self.resend_at.is_some_and(|at| now >= at);
+        if !is_resend && self.unsent.is_empty() {
             return Vec::new();
         }
         let unsent = std::mem::take(&mut self.unsent);
         let due: Vec<ResourceId> =
-            if again { self.unconfirmed.iter().copied().collect() } else { Vec::from_iter(unsent) };
+            if is_resend { self.unconfirmed.iter().copied().collect() } else { Vec::from_iter(unsent) };
         let mut reports = Vec::new();
         let mut file_bytes = 0;
         for resource in due {
-            if file_bytes >= FILE_BYTES_OF_AN_ENTRY {
+            if file_bytes >= ENTRY_FILE_BYTES_MAX {
                 self.unsent.insert(resource);
                 continue;
             }
@@ -401,7 +412,7 @@ impl Agent {
             file_bytes += waiting.iter().map(ResourceReport::file_bytes).sum::<usize>();
             reports.extend(waiting);
         }
-        if again || self.resend_at.is_none() {
+        if is_resend || self.resend_at.is_none() {
             self.resend_at = (!self.unconfirmed.is_empty()).then(|| now.plus_ms(RESEND_MS));
         }
         reports
@@ -410,7 +421,7 @@ impl Agent {
     /// What is left of a resource's reports when those are dropped that the state shows.
     fn unconfirmed_reports(&mut self, state: &State, now: BootTime, resource: ResourceId) -> Vec<ResourceReport> {
         let Some(known) = self.attempts.get_mut(&resource) else { return Vec::new() };
-        match state.reported(resource) {
+        match state.last_report(resource) {
             Some((attempt, sequence)) if attempt == known.attempt => {
                 known.reports.retain(|report| report.sequence > sequence);
             }
@@ -420,7 +431,7 @@ impl Agent {
             _ => known.reports.clear(),
         }
         let age = |at: BootTime| u32::try_from(now.since_ns(at) / 1_000_000).unwrap_or(u32::MAX);
-        let ages = ReportAges { seen_ms: age(known.seen), started_ms: age(known.started) };
+        let ages = ReportAges { seen_ms: age(known.seen_at), started_ms: age(known.started_at) };
         known.reports.iter().cloned().map(|report| ResourceReport { ages, ..report }).collect()
     }
 }

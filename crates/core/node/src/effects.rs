@@ -1,8 +1,8 @@
 //! What the shell has to do for the node's core; [`Effects::perform`] has the order.
 
-use crate::comparing::ComparisonTask;
 use crate::host::HostCommand;
 use crate::input::Ticket;
+use crate::leader::state_comparison::ComparisonTask;
 use cluster_state::State;
 use cluster_state::command::LogCommand;
 use cluster_state::committed_batch::CommittedBatch;
@@ -22,7 +22,7 @@ pub struct Effects {
     pub witness: Vec<WitnessCall>,
     /// The state has changed.
     pub published: Option<State>,
-    pub answers: Vec<(Ticket, Answer)>,
+    pub responses: Vec<(Ticket, ClientResponse)>,
     /// Proposals of this node's agent for the leader, where that is another node.
     pub forward: Vec<LogCommand>,
     pub host: Vec<HostCommand>,
@@ -30,7 +30,7 @@ pub struct Effects {
     /// With the index of each.
     pub batches: Vec<(u64, CommittedBatch)>,
     /// A snapshot took the place of entries: what they did is told to nobody.
-    pub untold: bool,
+    pub missed_notifications: bool,
     /// At most one is under way.
     pub snapshot: Option<SnapshotTask>,
     /// At most one is worth the trouble: the latest.
@@ -41,7 +41,7 @@ pub struct Effects {
 
 /// The answer to a ticket.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Answer {
+pub enum ClientResponse {
     Applied(Result<Reply, Refusal>),
     /// The read may be served from the published state.
     Readable,

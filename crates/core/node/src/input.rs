@@ -2,7 +2,7 @@
 
 use crate::host::HostEvent;
 use cluster_state::command::LogCommand;
-use consensus::io::{Message, Snapshot, WitnessAnswer};
+use consensus::io::{Message, Snapshot, WitnessResponse};
 use model::{BootTime, Incarnation, NodeId, Released, Request, VoterId, WallTime};
 
 /// The moment of an input, from the two clocks of this machine and its time zone.
@@ -23,12 +23,12 @@ pub enum Input {
     Tick,
     Message(Message),
     /// This voter has opened a link to this node: it takes itself for a member of the same cluster.
-    Called {
+    PeerConnected {
         by: VoterId,
         is_member: bool,
     },
     /// A node says that the cluster knows this one by another key.
-    Disowned {
+    KeyMismatch {
         by: NodeId,
     },
     /// A node of this cluster says, and has proved its key, that quorum was forced and this one was left behind.
@@ -36,10 +36,10 @@ pub enum Input {
         by: NodeId,
     },
     /// Every other node was called once, and has answered or not.
-    HasCalled,
+    PeersContacted,
     /// The batch with this number is on disk.
     Persisted(u64),
-    /// A client's request, to be proposed if this node leads; answered through [`crate::Effects::answers`].
+    /// A client's request, to be proposed if this node leads; answered through [`crate::Effects::responses`].
     Request {
         ticket: Ticket,
         request: Request,
@@ -77,7 +77,7 @@ pub enum Input {
     /// The task of [`crate::Effects::snapshot`] is done and on disk.
     SnapshotTaken(Snapshot),
     /// What a [`crate::ComparisonTask`] came to.
-    SummedUp {
+    ChecksumComputed {
         index: u64,
         parts: Vec<u32>,
     },
@@ -99,7 +99,7 @@ pub enum Input {
     /// What became of [`crate::Effects::witness`].
     Witness {
         witness: VoterId,
-        answer: WitnessAnswer,
+        response: WitnessResponse,
     },
     /// Hand leadership to this node.
     TransferLeadership {

@@ -8,37 +8,27 @@
 //! Start reading at [`input`] and [`effects`], then [`Node::handle`] and [`Node::effects`].
 
 mod agent;
-mod alone;
-mod broken;
-mod clock;
-mod comparing;
-mod decode;
 pub mod effects;
-pub mod fitness;
-pub mod forced;
-pub mod handing_over;
 pub mod host;
+mod injected_faults;
 pub mod input;
-mod keeping_up;
+pub mod leader;
 mod membership_link;
 mod node;
-pub mod older_host;
+pub mod quorum;
 mod requests;
 pub mod shell;
 mod snapshots;
-pub mod split_brain;
 pub mod timing;
-mod voters;
-mod witness;
-mod witness_latency;
+pub mod upgrade;
 
-#[doc(hidden)]
-pub use broken::Broken;
-pub use comparing::ComparisonTask;
-pub use decode::check_snapshot;
-pub use effects::{Answer, Effects, EndCause, SnapshotTask};
-pub use handing_over::{AttemptMemory, Awaited, HandOverStep, Inheritance, seed_of};
+pub use effects::{ClientResponse, Effects, EndCause, SnapshotTask};
 pub use host::{HostCommand, HostEvent, released_command};
+#[doc(hidden)]
+pub use injected_faults::InjectedFaults;
 pub use input::{Input, Now, Ticket};
+pub use leader::state_comparison::ComparisonTask;
 pub use node::{Config, Node, NodeError};
 pub use shell::Shell;
+pub use snapshots::decode::check_snapshot;
+pub use upgrade::hand_over::{HandOverBlocker, HandOverStep, InheritedAttempt, InheritedState, consensus_seed};

@@ -3,14 +3,14 @@
 use cluster_state::State;
 use consensus::io::{Role, Status};
 use membership::input::{ConsensusView, ExtraVoter, Member, MembersView, OwnLease};
-use model::{NodeId, VOTES_MOST, Version};
+use model::{NodeId, VOTERS_MAX, Version};
 
 #[derive(Default)]
 pub(crate) struct MembershipLink {
     consensus: ConsensusView,
     members: MembersView,
     /// Of the state that `members` was made of: most looks are at the same one again.
-    seen: Option<u64>,
+    members_index: Option<u64>,
 }
 
 impl MembershipLink {
@@ -40,13 +40,14 @@ impl MembershipLink {
     }
 
     pub(crate) fn members(&mut self, me: NodeId, state: &State) -> Option<MembersView> {
-        if self.seen.replace(state.index()) == Some(state.index()) {
+        if self.members_index.replace(state.index()) == Some(state.index()) {
             return None;
         }
         let facts = state.members();
         let members = facts.members.into_iter().map(|(node, active)| Member { node, active }).collect();
-        let hand_over = |node| state.node_runtime(node).and_then(|node| node.own_lease).map_or(0, |own| own.number);
-        let own_leases = facts.own_leases.into_iter().map(|(node, lease_ms, longest_lease_ms)| OwnLease {
+        let hand_over =
+            |node| state.node_runtime(node).and_then(|node| node.hand_over_lease).map_or(0, |own| own.number);
+        let own_leases = facts.hand_over_leases.into_iter().map(|(node, lease_ms, longest_lease_ms)| OwnLease {
             node,
             hand_over: hand_over(node),
             lease_ms,
@@ -60,7 +61,7 @@ impl MembershipLink {
             distant: state.distant_members(me),
             longest_lease_ms: facts.longest_lease_ms,
             // Programs of the first level do not know how.
-            are_many: state.config().nodes.len() > VOTES_MOST && state.version() >= Version::SECOND,
+            uses_relays: state.config().nodes.len() > VOTERS_MAX && state.version() >= Version::SECOND,
         };
         (view != self.members).then(|| {
             self.members = view.clone();

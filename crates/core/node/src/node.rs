@@ -3,26 +3,26 @@
 mod proposals;
 
 use crate::agent::Agent;
-use crate::alone::Alone;
-use crate::broken::Broken;
-use crate::clock::ClusterClock;
-use crate::comparing::{Comparing, ComparisonTask};
-use crate::decode::decode_state;
-use crate::effects::{Answer, Effects, EndCause, SnapshotTask};
-use crate::handing_over::{HandOvers, Inheritance};
+use crate::effects::{ClientResponse, Effects, EndCause, SnapshotTask};
 use crate::host::released_command;
+use crate::injected_faults::InjectedFaults;
 use crate::input::{Input, Now, Ticket};
-use crate::keeping_up::KeepingUp;
+use crate::leader::cluster_clock::ClusterClock;
+use crate::leader::follower_lag::LagTracker;
+use crate::leader::state_comparison::{ComparisonTask, ComparisonTimer};
 use crate::membership_link::MembershipLink;
-use crate::requests::{Reads, Requests};
-use crate::snapshots::Snapshots;
-use crate::voters::{VoteTargets, holds_majority};
-use crate::witness::WitnessLink;
-use crate::witness_latency::WitnessLatency;
+use crate::quorum::dynamic::{VoterPlanner, is_needed_for_quorum};
+use crate::quorum::stale_log_guard::StaleLogGuard;
+use crate::quorum::witness_latency::WitnessLatency;
+use crate::quorum::witness_leases::WitnessLink;
+use crate::requests::{PendingReads, PendingRequests};
+use crate::snapshots::SnapshotSchedule;
+use crate::snapshots::decode::decode_state;
+use crate::upgrade::hand_over::{HandOverTracker, InheritedState};
 use bytes::Bytes;
 use cluster_state::State;
-use cluster_state::answers::AnswersKept;
 use cluster_state::command::{Digest, DownCause, Form, LogCommand, MemberCommand, Reports};
+use cluster_state::dedup::DedupLimits;
 use consensus::io::{EntryKind, LogEntry, Ready, Role, Snapshot, Status, Stored, Voters};
 use consensus::{Consensus, ConsensusError};
 use model::{BootTime, Incarnation, NodeId, Request, ResourceId, VersionRange, VoterId};
@@ -43,9 +43,9 @@ pub struct Config {
     /// What the first leader of a cluster without a state proposes; `None` on a node that joins an existing cluster.
     pub form: Option<Form>,
     /// The incarnation was begun by another program (leases 15).
-    pub inherited: Option<Inheritance>,
+    pub inherited: Option<InheritedState>,
     /// How long a node listens for others before it leads, at the most (`alone`).
-    pub alone_ms: u64,
+    pub peer_wait_ms: u64,
     pub consensus: consensus::Config,
 }
 
@@ -81,32 +81,32 @@ pub struct Node {
     pub(crate) form: Option<Form>,
     pub(crate) consensus: Consensus,
     pub(crate) status: Status,
-    pub(crate) alone: Alone,
+    pub(crate) stale_log_guard: StaleLogGuard,
     pub(crate) state: State,
-    broken: Broken,
-    answers_kept: AnswersKept,
+    faults: InjectedFaults,
+    response_retention: DedupLimits,
     applied_term: u64,
     pub(crate) agent: Agent,
-    pub(crate) hand_overs: HandOvers,
+    pub(crate) hand_overs: HandOverTracker,
     clock: ClusterClock,
-    requests: Requests,
-    reads: Reads,
-    snapshots: Snapshots,
+    requests: PendingRequests,
+    reads: PendingReads,
+    snapshots: SnapshotSchedule,
     link: MembershipLink,
-    pub(crate) keeping_up: KeepingUp,
-    comparing: Comparing,
-    votes: VoteTargets,
+    pub(crate) lag: LagTracker,
+    comparison_timer: ComparisonTimer,
+    votes: VoterPlanner,
     witness: WitnessLink,
     witness_latency: WitnessLatency,
     /// Agent's proposals to be made or forwarded.
     pub(crate) proposals: Vec<LogCommand>,
-    answers: Vec<(Ticket, Answer)>,
+    responses: Vec<(Ticket, ClientResponse)>,
     /// This incarnation has been a member: from now on the state must go on saying so.
     pub(crate) was_member: bool,
-    formed: bool,
-    join_again_at: BootTime,
-    tick_again_at: BootTime,
-    latency_again_at: BootTime,
+    has_proposed_form: bool,
+    join_retry_at: BootTime,
+    tick_retry_at: BootTime,
+    latency_retry_at: BootTime,
     pub(crate) ended: Option<EndCause>,
 }
 
@@ -114,7 +114,7 @@ impl Node {
     /// Starts from what was found on disk. `founders`: the voters of a cluster that is being formed.
     pub fn new(config: Config, stored: Stored) -> Result<Node, NodeError> {
         let founders = config.form.as_ref().map(founding_voters).unwrap_or_default();
-        let mut snapshots = Snapshots::default();
+        let mut snapshots = SnapshotSchedule::default();
         let state = match &stored.snapshot {
             Some(snapshot) => {
                 snapshots.restore(snapshot.index, snapshot.data.len() as u64);
@@ -124,9 +124,9 @@ impl Node {
         };
         let applied_term = stored.snapshot.as_ref().map_or(0, |snapshot| snapshot.term);
         let consensus = Consensus::new(config.consensus, founders, stored).map_err(NodeError::Consensus)?;
-        let hand_overs = HandOvers::new(config.inherited.as_ref());
+        let hand_overs = HandOverTracker::new(config.inherited.as_ref());
         let agent = match config.inherited {
-            Some(inherited) => Agent::continued(config.me.node, config.incarnation, inherited.attempts),
+            Some(inherited) => Agent::from_inherited(config.me.node, config.incarnation, inherited.attempts),
             None => Agent::new(config.me.node, config.incarnation),
         };
         Ok(Node {
@@ -141,60 +141,60 @@ impl Node {
             form: config.form,
             status: consensus.status(),
             consensus,
-            alone: Alone::new(config.alone_ms),
+            stale_log_guard: StaleLogGuard::new(config.peer_wait_ms),
             state,
-            broken: Broken::default(),
-            answers_kept: AnswersKept::default(),
+            faults: InjectedFaults::default(),
+            response_retention: DedupLimits::default(),
             applied_term,
             agent,
             hand_overs,
             clock: ClusterClock::default(),
-            requests: Requests::default(),
-            reads: Reads::default(),
+            requests: PendingRequests::default(),
+            reads: PendingReads::default(),
             snapshots,
             link: MembershipLink::default(),
-            keeping_up: KeepingUp::default(),
-            comparing: Comparing::default(),
-            votes: VoteTargets::default(),
+            lag: LagTracker::default(),
+            comparison_timer: ComparisonTimer::default(),
+            votes: VoterPlanner::default(),
             witness: WitnessLink::default(),
             witness_latency: WitnessLatency::default(),
             proposals: Vec::new(),
-            answers: Vec::new(),
+            responses: Vec::new(),
             was_member: false,
-            formed: false,
-            join_again_at: BootTime(0),
-            tick_again_at: BootTime(0),
-            latency_again_at: BootTime(0),
+            has_proposed_form: false,
+            join_retry_at: BootTime(0),
+            tick_retry_at: BootTime(0),
+            latency_retry_at: BootTime(0),
             ended: None,
         })
     }
 
     #[doc(hidden)]
-    pub fn break_rules(&mut self, broken: Broken) {
-        self.broken = broken;
-        self.witness.break_rules(broken.witness);
-        self.consensus.break_witness(broken.witness);
-        self.state.break_rules(broken.policies);
-        self.agent.break_rules(broken);
+    pub fn inject_faults(&mut self, faults: InjectedFaults) {
+        self.faults = faults;
+        self.witness.inject_fault(faults.witness);
+        self.consensus.inject_witness_fault(faults.witness);
+        self.state.inject_faults(faults.policies);
+        self.agent.inject_faults(faults);
     }
 
     /// How many answered requests the state remembers: for a simulator in which retries are to come late.
     #[doc(hidden)]
-    pub fn keep_answers(&mut self, kept: AnswersKept) {
-        self.answers_kept = kept;
-        self.state.keep_answers(kept);
+    pub fn set_response_retention(&mut self, retention: DedupLimits) {
+        self.response_retention = retention;
+        self.state.set_dedup_limits(retention);
     }
 
     /// Snapshots after so many entries, of which the log keeps the last `trailing`: for a simulator whose runs are short.
     #[doc(hidden)]
-    pub fn set_snapshot_spacing(&mut self, entries: u64, trailing: u64) {
-        self.snapshots.set_spacing(entries, trailing);
+    pub fn set_snapshot_interval(&mut self, entries: u64, trailing: u64) {
+        self.snapshots.set_interval(entries, trailing);
     }
 
     /// How often this node, when it leads, has the states compared: for a simulator whose runs are short.
     #[doc(hidden)]
-    pub fn set_comparison_spacing(&mut self, every_ms: u64) {
-        self.comparing.set_spacing(every_ms);
+    pub fn set_comparison_interval(&mut self, interval_ms: u64) {
+        self.comparison_timer.set_interval(interval_ms);
     }
 
     /// Whether this node listens at another address than the cluster knows.
@@ -219,8 +219,8 @@ impl Node {
     }
 
     /// This node goes, and those that stay are no majority without it yet (policies 14).
-    pub fn leaves_vote_behind(&self) -> bool {
-        holds_majority(self.me, &self.state.electorate(), &self.status)
+    pub fn is_needed_for_quorum(&self) -> bool {
+        is_needed_for_quorum(self.me, &self.state.electorate(), &self.status)
     }
 
     /// The applied state calls this incarnation Up or Paused.
@@ -231,14 +231,14 @@ impl Node {
     /// Takes an input. Several may be taken before [`Node::effects`] is called once.
     pub fn handle(&mut self, now: Now, input: Input) {
         match input {
-            Input::Tick if self.listens(now.boot) => {}
+            Input::Tick if self.must_wait_for_peers(now.boot) => {}
             Input::Tick => self.consensus.tick(),
-            Input::Called { by, is_member } => self.handle_call(now.boot, by, is_member),
-            Input::Disowned { by } => self.handle_disowned(by),
+            Input::PeerConnected { by, is_member } => self.handle_peer_connected(now.boot, by, is_member),
+            Input::KeyMismatch { by } => self.handle_key_mismatch(by),
             Input::LeftBehind { by } => self.handle_left_behind(by),
-            Input::HasCalled => self.alone.has_called = true,
+            Input::PeersContacted => self.stale_log_guard.has_contacted_peers = true,
             Input::Message(message) => {
-                self.keeping_up.handle_message(now.boot, message.from);
+                self.lag.handle_message(now.boot, message.from);
                 self.consensus.step(message);
             }
             Input::Persisted(number) => self.consensus.persisted(number),
@@ -263,11 +263,11 @@ impl Node {
             Input::ProposeReleased(released) => self.proposals.push(released_command(released)),
             Input::Unresponsive(voters) => self.consensus.set_unresponsive(voters),
             Input::SnapshotTaken(snapshot) => {
-                let upto = self.snapshots.taken(snapshot.index, snapshot.data.len() as u64);
+                let upto = self.snapshots.finish(snapshot.index, snapshot.data.len() as u64);
                 self.consensus.offer_snapshot(snapshot);
                 self.consensus.compact(upto);
             }
-            Input::SummedUp { index, parts } => {
+            Input::ChecksumComputed { index, parts } => {
                 let (node, incarnation) = (self.me.node, self.incarnation);
                 let digest = Digest { version: self.version.clone(), parts };
                 self.proposals.push(LogCommand::Member(MemberCommand::Digest { node, incarnation, index, digest }));
@@ -281,17 +281,17 @@ impl Node {
                 // A successor would know nothing of it, and go on.
                 self.cancel_hand_over();
                 self.agent.stop();
-                self.pass_on_leadership(now.boot);
+                self.transfer_leadership(now.boot);
             }
-            Input::HandOver { lease_ms } => self.begin_hand_over(now.boot, lease_ms),
+            Input::HandOver { lease_ms } => self.start_hand_over(now.boot, lease_ms),
             Input::HandOverFailed => self.cancel_hand_over(),
-            Input::Witness { witness, answer } => {
-                self.witness_latency.note_answer(now.boot, witness, answer);
-                self.consensus.witness_answered(witness, answer);
+            Input::Witness { witness, response } => {
+                self.witness_latency.record_response(now.boot, witness, response);
+                self.consensus.handle_witness_response(witness, response);
             }
             Input::TransferLeadership { to } => {
-                if let Some(heir) = self.voter_of(to) {
-                    self.consensus.transfer_leader(heir);
+                if let Some(next_leader) = self.voter_of(to) {
+                    self.consensus.transfer_leader(next_leader);
                 }
             }
         }
@@ -301,26 +301,26 @@ impl Node {
     pub fn effects(&mut self, now: Now) -> Effects {
         let mut effects = Effects::default();
         self.drive(now);
-        self.make_proposals(now, &mut effects);
-        if let Some(round) = self.reads.begin_round() {
+        self.flush_proposals(now, &mut effects);
+        if let Some(round) = self.reads.start_round() {
             self.consensus.read(round);
         }
-        self.take_what_is_ready(now, &mut effects);
-        let behind = self.is_behind();
-        let reports = if behind { Vec::new() } else { self.agent.due_reports(&self.state, now.boot) };
+        self.drain_ready(now, &mut effects);
+        let is_catching_up = self.is_catching_up();
+        let reports = if is_catching_up { Vec::new() } else { self.agent.due_reports(&self.state, now.boot) };
         if !reports.is_empty() {
             let reports = Reports { node: self.me.node, incarnation: self.incarnation, reports };
             self.propose_or_forward(now, LogCommand::Reports(reports), &mut effects);
             // What this leads to does not wait for the next input.
-            self.take_what_is_ready(now, &mut effects);
+            self.drain_ready(now, &mut effects);
         }
         if self.state.is_formed() {
-            self.reads.release(self.state.index(), &mut self.answers);
+            self.reads.release(self.state.index(), &mut self.responses);
         }
         self.observe_membership(now, &mut effects);
-        self.begin_snapshot(&mut effects);
-        effects.answers.append(&mut self.answers);
-        if let Some(loss) = self.alone.loss().or(self.consensus.loss()) {
+        self.start_snapshot_if_due(&mut effects);
+        effects.responses.append(&mut self.responses);
+        if let Some(loss) = self.stale_log_guard.loss().or(self.consensus.loss()) {
             self.ended = Some(EndCause::LogLost(loss));
         }
         effects.ended = self.ended;
@@ -328,33 +328,33 @@ impl Node {
     }
 
     /// Takes from the log all that it has for this node, follows its role, and lets the agent look at what was touched.
-    fn take_what_is_ready(&mut self, now: Now, effects: &mut Effects) {
+    fn drain_ready(&mut self, now: Now, effects: &mut Effects) {
         let mut touched = Vec::new();
         loop {
             let ready = self.consensus.ready();
             if ready.is_empty() {
                 break;
             }
-            self.perform(now, ready, effects, &mut touched);
+            self.process_ready(now, ready, effects, &mut touched);
         }
         self.observe_status(now);
-        if self.has_caught_up() {
-            self.agent.look_at_all(&self.state, now.boot, &mut effects.host);
-        } else if !self.is_behind() {
-            self.agent.look(&self.state, now.boot, &touched, &mut effects.host);
+        if self.take_caught_up() {
+            self.agent.reconcile_all(&self.state, now.boot, &mut effects.host);
+        } else if !self.is_catching_up() {
+            self.agent.reconcile(&self.state, now.boot, &touched, &mut effects.host);
         }
     }
 
     fn handle_request(&mut self, now: Now, ticket: Ticket, request: Request, command: LogCommand) {
         let id = request.id;
-        if let Err(refused) = self.state.check_has_form(&command) {
-            self.answers.push((ticket, Answer::Applied(Err(refused.into()))));
+        if let Err(refused) = self.state.check_command_supported(&command) {
+            self.responses.push((ticket, ClientResponse::Applied(Err(refused.into()))));
         // Before its first entry a cluster has no types and no groups, and each request would be refused for that.
         } else if self.state.is_formed() && self.propose(now, Some(request), command) {
-            self.requests.wait(id, ticket);
+            self.requests.register(id, ticket);
         } else {
             let leader = self.consensus.status().leader.map(|leader| leader.node);
-            self.answers.push((ticket, Answer::NotLeader(leader)));
+            self.responses.push((ticket, ClientResponse::NotLeader(leader)));
         }
     }
 
@@ -367,13 +367,13 @@ impl Node {
         }
     }
 
-    fn perform(&mut self, now: Now, ready: Ready, effects: &mut Effects, touched: &mut Vec<ResourceId>) {
+    fn process_ready(&mut self, now: Now, ready: Ready, effects: &mut Effects, touched: &mut Vec<ResourceId>) {
         effects.send.extend(ready.messages);
         effects.persist.extend(ready.persist);
-        ready.witness.iter().for_each(|call| self.witness_latency.note_call(now.boot, call));
+        ready.witness.iter().for_each(|call| self.witness_latency.record_call(now.boot, call));
         effects.witness.extend(ready.witness);
         if let Some(snapshot) = ready.install {
-            self.install(now, &snapshot, effects);
+            self.install_snapshot(now, &snapshot, effects);
         }
         if !ready.committed.is_empty() {
             for entry in &ready.committed {
@@ -383,17 +383,17 @@ impl Node {
                 self.apply(entry, effects, touched);
             }
             self.consensus.applied(self.state.index().max(ready.committed.last().map_or(0, |entry| entry.index)));
-            self.tick_again_at = BootTime(0);
+            self.tick_retry_at = BootTime(0);
             effects.published = Some(self.state.clone());
         }
         for (round, index) in ready.reads {
             self.reads.confirm(round, index);
         }
         for round in ready.failed_reads {
-            self.reads.fail(round, &mut self.answers);
+            self.reads.fail(round, &mut self.responses);
         }
         if ready.snapshot_wanted {
-            self.snapshots.want_for_follower();
+            self.snapshots.request_for_follower();
         }
     }
 
@@ -403,7 +403,7 @@ impl Node {
             self.state.skip(entry.index);
             return;
         }
-        self.snapshots.applied_bytes(entry.data.len());
+        self.snapshots.record_applied_bytes(entry.data.len());
         let decoded = store_proto::decode_entry(&entry.data).unwrap_or_else(|error| {
             panic!("entry {} of the replicated log cannot be read by this version: {error}", entry.index)
         });
@@ -422,61 +422,61 @@ impl Node {
         effects.batches.extend(outcome.batch.map(|batch| (entry.index, batch)));
         touched.extend(outcome.touched);
         if let (Some(request), Some(reply)) = (decoded.request, outcome.reply) {
-            self.requests.answer(request, &Answer::Applied(reply), &mut self.answers);
+            self.requests.respond(request, &ClientResponse::Applied(reply), &mut self.responses);
         }
     }
 
-    fn install(&mut self, now: Now, snapshot: &Snapshot, effects: &mut Effects) {
+    fn install_snapshot(&mut self, now: Now, snapshot: &Snapshot, effects: &mut Effects) {
         // The shell has checked it on its way in (`check_snapshot`), so it can be decoded now; if not, the state of this node is unknown.
         self.state = decode_state(snapshot, self.versions).unwrap_or_else(|error| panic!("{error}"));
-        self.state.break_rules(self.broken.policies);
-        self.state.keep_answers(self.answers_kept);
+        self.state.inject_faults(self.faults.policies);
+        self.state.set_dedup_limits(self.response_retention);
         self.applied_term = snapshot.term;
         self.snapshots.restore(snapshot.index, snapshot.data.len() as u64);
-        if !self.is_behind() {
-            self.agent.look_at_all(&self.state, now.boot, &mut effects.host);
+        if !self.is_catching_up() {
+            self.agent.reconcile_all(&self.state, now.boot, &mut effects.host);
         }
         effects.published = Some(self.state.clone());
-        effects.untold = true;
+        effects.missed_notifications = true;
     }
 
     /// Follows what the log says of this node's role.
     fn observe_status(&mut self, now: Now) {
         let status = self.consensus.status();
         let was_leader = self.is_leader();
-        let leads = status.role == Role::Leader;
-        if leads && !was_leader {
+        let is_leader = status.role == Role::Leader;
+        if is_leader && !was_leader {
             self.clock.start(self.state.time(), now.boot);
-            self.formed = false;
+            self.has_proposed_form = false;
         }
-        if was_leader && !leads {
-            self.comparing.stop();
+        if was_leader && !is_leader {
+            self.comparison_timer.stop();
             self.clock.stop();
         }
-        if !leads {
+        if !is_leader {
             // Also those of a leadership that began and ended since the last look.
-            self.requests.give_up(&mut self.answers);
+            self.requests.fail_all(&mut self.responses);
         }
         self.status = status;
     }
 
     fn observe_membership(&mut self, now: Now, effects: &mut Effects) {
-        self.keeping_up.look(now.boot, self.me, self.is_leader(), &self.status, self.state.index());
-        let behind = self.keeping_up.behind(self.me.node, &self.state);
-        let witness = self.witness.look(now.boot, &self.status, &self.state);
-        if witness.is_free {
-            self.consensus.give_witness_back();
+        self.lag.update(now.boot, self.me, self.is_leader(), &self.status, self.state.index());
+        let behind = self.lag.lagging_members(self.me.node, &self.state);
+        let witness = self.witness.update(now.boot, &self.status, &self.state);
+        if witness.should_return {
+            self.consensus.return_witness_vote();
         }
         effects.consensus_view = self.link.consensus(&self.status, witness.extra, behind);
         effects.members = self.link.members(self.me.node, &self.state);
         let unknown = self.ended == Some(EndCause::UnknownLevel);
-        if !self.state.is_formed() || self.is_behind() || unknown {
+        if !self.state.is_formed() || self.is_catching_up() || unknown {
             return;
         }
         let active = self.state.active_incarnation(self.me.node);
         if active == Some(self.incarnation) {
             self.was_member = true; // Also after a snapshot.
-            if self.state.is_different(self.me.node) {
+            if self.state.has_diverged(self.me.node) {
                 self.ended = Some(EndCause::StateDiffers);
             }
         } else if !self.state.has_node(self.me.node) && self.was_member {
@@ -486,13 +486,13 @@ impl Node {
         }
     }
 
-    fn begin_snapshot(&mut self, effects: &mut Effects) {
+    fn start_snapshot_if_due(&mut self, effects: &mut Effects) {
         let index = self.state.index();
         if !self.snapshots.is_due(index) {
             return;
         }
         let Some(voters) = self.consensus.voters_at(index) else { return };
-        if self.snapshots.begin(index) {
+        if self.snapshots.start(index) {
             let task = SnapshotTask { state: self.state.clone(), index, term: self.applied_term, voters };
             effects.snapshot = Some(task);
         }
@@ -504,10 +504,11 @@ impl Node {
     }
 
     /// Who would lead with the least delay: of the voters whose service is there, the one that has most of the log.
-    pub(crate) fn best_heir(&self) -> Option<VoterId> {
+    pub(crate) fn best_next_leader(&self) -> Option<VoterId> {
         let is_up = |voter: &VoterId| self.state.active_incarnation(voter.node).is_some();
-        let fit = |voter: &VoterId| *voter != self.me && self.status.voters.voters.contains(voter) && is_up(voter);
-        let others = self.status.progress.iter().filter(|(voter, _)| fit(voter));
+        let is_candidate =
+            |voter: &VoterId| *voter != self.me && self.status.voters.voters.contains(voter) && is_up(voter);
+        let others = self.status.progress.iter().filter(|(voter, _)| is_candidate(voter));
         others.max_by_key(|(_, index)| *index).map(|(voter, _)| *voter)
     }
 }

@@ -7,7 +7,7 @@ const TICKS_PER_LEASE: u64 = 20;
 const TICK_MS_MIN: u64 = 10;
 const TICK_MS_MAX: u64 = 100;
 /// Before the state says otherwise: a twentieth of the default lease length.
-pub const FIRST_TICK_MS: u64 = 50;
+pub const INITIAL_TICK_MS: u64 = 50;
 
 const ELECTION_TICKS_MIN: usize = 6;
 const ELECTION_TICKS_MAX: usize = 10;
@@ -17,7 +17,7 @@ const APPEND_BYTES_MAX: u64 = 1 << 20;
 const APPENDS_IN_FLIGHT: usize = 256;
 
 /// How long a stopping service waits for its resources to stop and for the cluster to take its groups.
-pub const STOP_LIMIT_MS: u64 = 10_000;
+pub const STOP_TIMEOUT_MS: u64 = 10_000;
 
 pub fn tick_ms(lease_ms: u64) -> u64 {
     (lease_ms / TICKS_PER_LEASE).clamp(TICK_MS_MIN, TICK_MS_MAX)

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use cluster_state::command::{Command, Form, GroupCommand, NewNode};
 use consensus::io::{Persist, Stored};
 use model::{GroupId, Guid, Incarnation, NodeId, RequestId, ResourceId, VoterId, group_type};
-use node::{Answer, Config, Effects, HostEvent, Input, Node, Now, timing};
+use node::{ClientResponse, Config, Effects, HostEvent, Input, Node, Now, timing};
 
 fn new_node(number: u32) -> NewNode {
     NewNode { id: NodeId(number), name: format!("n{number}"), storage: 1, address: format!("10.0.0.{number}:7400") }
@@ -19,42 +19,42 @@ fn node(number: u32) -> Node {
         cluster_group: GroupId(Guid([2; 16])),
         available_storage: GroupId(Guid([3; 16])),
         cluster_name_resource: ResourceId(Guid([4; 16])),
-        version: model::level::THIS_PROGRAM.highest,
+        version: model::level::SUPPORTED_VERSIONS.highest,
     };
     let config = Config {
         me,
         incarnation: Incarnation(u64::from(number)),
         release_key: Bytes::from_static(b"key"),
         version: "1".into(),
-        versions: model::level::THIS_PROGRAM,
+        versions: model::level::SUPPORTED_VERSIONS,
         pid: 1,
         ignore_persistent_state: false,
         lost_lease: false,
         form: Some(form),
         inherited: None,
-        alone_ms: 0,
+        peer_wait_ms: 0,
         consensus: timing::consensus_config(me, u64::from(number), true),
     };
     Node::new(config, Stored::default()).expect("an empty disk")
 }
 
-struct Bench {
+struct Fixture {
     now: Now,
     /// The first one leads: nobody else's time passes.
     nodes: Vec<Node>,
     /// What the last one has not written.
     unwritten: Vec<Persist>,
-    last_writes: bool,
-    answers: Vec<Answer>,
+    last_disk_works: bool,
+    responses: Vec<ClientResponse>,
 }
 
-impl Bench {
-    fn new() -> Bench {
+impl Fixture {
+    fn new() -> Fixture {
         let nodes = (1..=3).map(node).collect();
-        Bench { now: Now::default(), nodes, unwritten: Vec::new(), last_writes: true, answers: Vec::new() }
+        Fixture { now: Now::default(), nodes, unwritten: Vec::new(), last_disk_works: true, responses: Vec::new() }
     }
 
-    fn pass(&mut self, ms: u64) {
+    fn advance(&mut self, ms: u64) {
         for step in 0..ms / 10 {
             self.now.boot = self.now.boot.plus_ms(10);
             if step % 5 == 0 {
@@ -62,14 +62,14 @@ impl Bench {
             }
             for at in 0..self.nodes.len() {
                 let effects = self.nodes[at].effects(self.now);
-                self.perform(at, effects);
+                self.execute(at, effects);
             }
         }
     }
 
-    fn perform(&mut self, at: usize, effects: Effects) {
+    fn execute(&mut self, at: usize, effects: Effects) {
         let now = self.now;
-        self.answers.extend(effects.answers.into_iter().map(|(_, answer)| answer));
+        self.responses.extend(effects.responses.into_iter().map(|(_, response)| response));
         for message in effects.send {
             let to = VoterId::from_u64(message.to).node.0 as usize - 1;
             self.nodes[to].handle(now, Input::Message(message));
@@ -78,7 +78,7 @@ impl Bench {
         let mut written = effects.persist;
         if at + 1 == self.nodes.len() {
             self.unwritten.append(&mut written);
-            written = if self.last_writes { std::mem::take(&mut self.unwritten) } else { Vec::new() };
+            written = if self.last_disk_works { std::mem::take(&mut self.unwritten) } else { Vec::new() };
         }
         written.iter().for_each(|batch| self.nodes[at].handle(now, Input::Persisted(batch.number)));
     }
@@ -94,49 +94,49 @@ impl Bench {
 
 /// Leases 19: its disk writes nothing, and everything else of it is well.
 #[test]
-fn who_has_not_caught_up_is_not_taken_in() {
-    let mut bench = Bench::new();
-    bench.pass(3_000);
-    assert!(bench.nodes[2].state().is_formed());
-    bench.last_writes = false;
-    bench.make_host_ready(1);
-    bench.pass(2_000);
-    assert!(bench.is_up(1));
-    bench.make_host_ready(3);
-    bench.pass(2_000);
-    assert!(!bench.is_up(3));
-    bench.last_writes = true;
-    bench.pass(2_000);
-    assert!(bench.is_up(3));
+fn lagging_node_is_not_admitted() {
+    let mut fixture = Fixture::new();
+    fixture.advance(3_000);
+    assert!(fixture.nodes[2].state().is_formed());
+    fixture.last_disk_works = false;
+    fixture.make_host_ready(1);
+    fixture.advance(2_000);
+    assert!(fixture.is_up(1));
+    fixture.make_host_ready(3);
+    fixture.advance(2_000);
+    assert!(!fixture.is_up(3));
+    fixture.last_disk_works = true;
+    fixture.advance(2_000);
+    assert!(fixture.is_up(3));
 }
 
 /// Otherwise it would be told that there is no such group or type.
 #[test]
-fn who_asks_before_the_cluster_is_formed_is_answered_when_it_is() {
-    let mut bench = Bench::new();
+fn early_requests_succeed_once_the_cluster_is_formed() {
+    let mut fixture = Fixture::new();
     let create = GroupCommand::Create {
         id: GroupId(Guid([5; 16])),
         name: "Web".into(),
         group_type: group_type::UNKNOWN,
         owner: NodeId(1),
     };
-    let mut answered = [false; 2];
+    let mut responded = [false; 2];
     for ticket in 1.. {
         assert!(ticket < 1_000, "nobody was answered");
         // As a service does, which asks again.
         let (request, command) = (RequestId(7).into(), Command::Group(create.clone()).into());
-        bench.nodes[0].handle(bench.now, Input::Request { ticket: 2 * ticket, request, command });
-        bench.nodes[0].handle(bench.now, Input::Read { ticket: 2 * ticket + 1 });
-        bench.pass(10);
-        for answer in std::mem::take(&mut bench.answers) {
-            match answer {
-                Answer::Applied(reply) => answered[0] = reply.map(drop) == Ok(()),
-                Answer::Readable => answered[1] = bench.nodes[0].state().is_formed(),
-                Answer::NotLeader(_) | Answer::Retry => continue,
+        fixture.nodes[0].handle(fixture.now, Input::Request { ticket: 2 * ticket, request, command });
+        fixture.nodes[0].handle(fixture.now, Input::Read { ticket: 2 * ticket + 1 });
+        fixture.advance(10);
+        for response in std::mem::take(&mut fixture.responses) {
+            match response {
+                ClientResponse::Applied(reply) => responded[0] = reply.map(drop) == Ok(()),
+                ClientResponse::Readable => responded[1] = fixture.nodes[0].state().is_formed(),
+                ClientResponse::NotLeader(_) | ClientResponse::Retry => continue,
             }
-            assert!(bench.nodes[0].state().is_formed());
+            assert!(fixture.nodes[0].state().is_formed());
         }
-        if answered == [true; 2] {
+        if responded == [true; 2] {
             return;
         }
     }

@@ -17,26 +17,26 @@ const ENTRY_BYTES: usize = 128;
 const TIME: Duration = Duration::from_secs(6);
 
 /// What it is called, and one write of it, given its number.
-type Way = (&'static str, Box<dyn FnMut(u64)>);
+type WriteMethod = (&'static str, Box<dyn FnMut(u64)>);
 
 /// In turn, so that what else the disk has to do hits all alike.
-fn measure(entries: usize, mut ways: [Way; 3]) {
+fn measure(entries: usize, mut methods: [WriteMethod; 3]) {
     let mut times = [const { Vec::new() }; 3];
     let start = Instant::now();
     while start.elapsed() < TIME {
-        for ((_, write), times) in ways.iter_mut().zip(&mut times) {
-            let begin = Instant::now();
+        for ((_, write), times) in methods.iter_mut().zip(&mut times) {
+            let started_at = Instant::now();
             write(times.len() as u64);
-            times.push(begin.elapsed());
+            times.push(started_at.elapsed());
         }
     }
-    for ((what, _), times) in ways.iter().zip(&mut times) {
+    for ((label, _), times) in methods.iter().zip(&mut times) {
         let total: Duration = times.iter().sum();
         let rate = times.len() as f64 / total.as_secs_f64();
         times.sort_unstable();
         let at = |percent: usize| times[times.len() * percent / 100];
         println!(
-            "{entries:>4} entries/batch  {what:<32} {rate:>8.0} batches/s {:>10.0} entries/s   p50 {:>9.1?}  p99 {:>9.1?}",
+            "{entries:>4} entries/batch  {label:<32} {rate:>8.0} batches/s {:>10.0} entries/s   p50 {:>9.1?}  p99 {:>9.1?}",
             rate * entries as f64,
             at(50),
             at(99)
@@ -56,9 +56,9 @@ fn bare(path: &Path, bytes: usize, length: u64) -> Box<dyn FnMut(u64)> {
     file.write_all_at(&vec![0; length as usize], 0).expect("the disk has space");
     file.sync_all().expect("the disk syncs");
     let record = vec![7; bytes];
-    let turns = (length / bytes as u64).max(1);
+    let slots = (length / bytes as u64).max(1);
     Box::new(move |i| {
-        let at = if length > 0 { i % turns } else { i };
+        let at = if length > 0 { i % slots } else { i };
         file.write_all_at(&record, at * record.len() as u64).expect("the disk has space");
         file.sync_data().expect("the disk syncs");
     })
@@ -92,15 +92,15 @@ fn start(directory: &Path) {
     log.write(&[batch(1, 2, 100)]).expect("the disk works");
     let voters = Voters { voters: vec![VOTER], ..Voters::default() };
     let state = Snapshot { index: 100, term: 1, voters, data: Bytes::from(vec![3; 64 << 20]) };
-    let begin = Instant::now();
+    let started_at = Instant::now();
     snapshots.save_snapshot(&state).expect("the disk works");
-    println!("a snapshot of 64 MB saved in {:.1?}", begin.elapsed());
+    println!("a snapshot of 64 MB saved in {:.1?}", started_at.elapsed());
     (0..200).for_each(|i| log.write(&[batch(i + 2, 102 + i * 100, 100)]).expect("the disk works"));
     drop((log, snapshots));
-    let begin = Instant::now();
+    let started_at = Instant::now();
     let (_, _, stored) = DiskLog::open(&path, CLUSTER, VOTER).and_then(DiskLog::load).expect("a good log");
     let entries = stored.entries.len();
-    println!("started from it and {entries} entries in {:.1?}", begin.elapsed());
+    println!("started from it and {entries} entries in {:.1?}", started_at.elapsed());
 }
 
 fn main() {

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use crate::error::StorageError;
 
 pub(crate) trait Directory: Clone {
-    type File: RandomFile;
+    type File: RandomAccessFile;
 
     /// As it is shown to the user.
     fn path_of(&self, name: &str) -> String;
@@ -26,9 +26,9 @@ pub(crate) trait Directory: Clone {
     fn sync(&self) -> Result<(), StorageError>;
 }
 
-pub(crate) trait RandomFile {
+pub(crate) trait RandomAccessFile {
     fn read_all(&self) -> Result<Vec<u8>, StorageError>;
-    fn write_at(&self, bytes: &[u8], at: u64) -> Result<(), StorageError>;
+    fn write_at(&self, bytes: &[u8], offset: u64) -> Result<(), StorageError>;
     fn set_len(&self, length: u64) -> Result<(), StorageError>;
     /// The contents and the length are on disk.
     fn sync(&self) -> Result<(), StorageError>;
@@ -47,14 +47,14 @@ pub(crate) struct DiskDirectory {
 
 impl DiskDirectory {
     pub(crate) fn open(path: PathBuf) -> Result<DiskDirectory, StorageError> {
-        let shown = path.display().to_string();
-        let failed = |doing| {
-            let path = shown.clone();
-            move |source| StorageError::Io { path, doing, source }
+        let display_path = path.display().to_string();
+        let io_error = |operation| {
+            let path = display_path.clone();
+            move |source| StorageError::Io { path, operation, source }
         };
-        create_durably(&path).map_err(failed("Creating"))?;
+        create_durably(&path).map_err(io_error("Creating"))?;
         let lock = OpenOptions::new().create(true).truncate(false).write(true).open(path.join(LOCK));
-        let lock = lock.map_err(failed("Opening the lock in"))?;
+        let lock = lock.map_err(io_error("Opening the lock in"))?;
         DiskDirectory::locked(path, lock)
     }
 
@@ -62,14 +62,14 @@ impl DiskDirectory {
     /// anywhere. A file that is not this directory's lock is refused.
     pub(crate) fn open_with_lock(path: PathBuf, lock: File) -> Result<DiskDirectory, StorageError> {
         let same = || -> io::Result<bool> {
-            let (ours, there) = (lock.metadata()?, std::fs::metadata(path.join(LOCK))?);
-            Ok((ours.dev(), ours.ino()) == (there.dev(), there.ino()))
+            let (ours, on_disk) = (lock.metadata()?, std::fs::metadata(path.join(LOCK))?);
+            Ok((ours.dev(), ours.ino()) == (on_disk.dev(), on_disk.ino()))
         };
         match same() {
             Ok(true) => DiskDirectory::locked(path, lock),
             Ok(false) => Err(StorageError::InUse { path: path.display().to_string() }),
             Err(source) => {
-                Err(StorageError::Io { path: path.display().to_string(), doing: "Opening the lock in", source })
+                Err(StorageError::Io { path: path.display().to_string(), operation: "Opening the lock in", source })
             }
         }
     }
@@ -84,21 +84,21 @@ impl DiskDirectory {
     }
 
     fn locked(path: PathBuf, lock: File) -> Result<DiskDirectory, StorageError> {
-        let shown = path.display().to_string();
-        let failed = |doing| {
-            let path = shown.clone();
-            move |source| StorageError::Io { path, doing, source }
+        let display_path = path.display().to_string();
+        let io_error = |operation| {
+            let path = display_path.clone();
+            move |source| StorageError::Io { path, operation, source }
         };
         match lock.try_lock() {
             Ok(()) => Ok(DiskDirectory { path, lock: Some(Arc::new(lock)) }),
-            Err(std::fs::TryLockError::WouldBlock) => Err(StorageError::InUse { path: shown }),
-            Err(std::fs::TryLockError::Error(source)) => Err(failed("Locking")(source)),
+            Err(std::fs::TryLockError::WouldBlock) => Err(StorageError::InUse { path: display_path }),
+            Err(std::fs::TryLockError::Error(source)) => Err(io_error("Locking")(source)),
         }
     }
 
-    fn failed(&self, doing: &'static str, name: &str) -> impl FnOnce(io::Error) -> StorageError {
+    fn io_error(&self, operation: &'static str, name: &str) -> impl FnOnce(io::Error) -> StorageError {
         let path = self.path_of(name);
-        move |source| StorageError::Io { path, doing, source }
+        move |source| StorageError::Io { path, operation, source }
     }
 
     fn file(&self, file: File, name: &str) -> DiskFile {
@@ -129,8 +129,8 @@ impl Directory for DiskDirectory {
 
     fn list(&self) -> Result<Vec<String>, StorageError> {
         let mut names = Vec::new();
-        for entry in std::fs::read_dir(&self.path).map_err(self.failed("Listing", ""))? {
-            let entry = entry.map_err(self.failed("Listing", ""))?;
+        for entry in std::fs::read_dir(&self.path).map_err(self.io_error("Listing", ""))? {
+            let entry = entry.map_err(self.io_error("Listing", ""))?;
             names.push(entry.file_name().to_string_lossy().into_owned());
         }
         names.sort_unstable();
@@ -139,25 +139,25 @@ impl Directory for DiskDirectory {
 
     fn open(&self, name: &str) -> Result<DiskFile, StorageError> {
         let file = OpenOptions::new().read(true).write(true).open(self.path.join(name));
-        Ok(self.file(file.map_err(self.failed("Opening", name))?, name))
+        Ok(self.file(file.map_err(self.io_error("Opening", name))?, name))
     }
 
     fn create(&self, name: &str) -> Result<DiskFile, StorageError> {
         let options = OpenOptions::new().read(true).write(true).create(true).truncate(true).open(self.path.join(name));
-        Ok(self.file(options.map_err(self.failed("Creating", name))?, name))
+        Ok(self.file(options.map_err(self.io_error("Creating", name))?, name))
     }
 
     fn rename(&self, from: &str, to: &str) -> Result<(), StorageError> {
-        std::fs::rename(self.path.join(from), self.path.join(to)).map_err(self.failed("Renaming", from))
+        std::fs::rename(self.path.join(from), self.path.join(to)).map_err(self.io_error("Renaming", from))
     }
 
     fn remove(&self, name: &str) -> Result<(), StorageError> {
-        std::fs::remove_file(self.path.join(name)).map_err(self.failed("Removing", name))
+        std::fs::remove_file(self.path.join(name)).map_err(self.io_error("Removing", name))
     }
 
     fn sync(&self) -> Result<(), StorageError> {
-        let directory = File::open(&self.path).map_err(self.failed("Opening", ""))?;
-        directory.sync_all().map_err(self.failed("Syncing", ""))
+        let directory = File::open(&self.path).map_err(self.io_error("Opening", ""))?;
+        directory.sync_all().map_err(self.io_error("Syncing", ""))
     }
 }
 
@@ -167,30 +167,30 @@ pub(crate) struct DiskFile {
 }
 
 impl DiskFile {
-    fn failed(&self, doing: &'static str) -> impl FnOnce(io::Error) -> StorageError {
+    fn io_error(&self, operation: &'static str) -> impl FnOnce(io::Error) -> StorageError {
         let path = self.path.clone();
-        move |source| StorageError::Io { path, doing, source }
+        move |source| StorageError::Io { path, operation, source }
     }
 }
 
-impl RandomFile for DiskFile {
+impl RandomAccessFile for DiskFile {
     fn read_all(&self) -> Result<Vec<u8>, StorageError> {
-        let length = self.file.metadata().map_err(self.failed("Reading"))?.len();
+        let length = self.file.metadata().map_err(self.io_error("Reading"))?.len();
         let mut contents = Vec::with_capacity(length as usize + 1);
-        let mut from_start = OpenOptions::new().read(true).open(&self.path).map_err(self.failed("Reading"))?;
-        from_start.read_to_end(&mut contents).map_err(self.failed("Reading"))?;
+        let mut from_start = OpenOptions::new().read(true).open(&self.path).map_err(self.io_error("Reading"))?;
+        from_start.read_to_end(&mut contents).map_err(self.io_error("Reading"))?;
         Ok(contents)
     }
 
-    fn write_at(&self, bytes: &[u8], at: u64) -> Result<(), StorageError> {
-        self.file.write_all_at(bytes, at).map_err(self.failed("Writing"))
+    fn write_at(&self, bytes: &[u8], offset: u64) -> Result<(), StorageError> {
+        self.file.write_all_at(bytes, offset).map_err(self.io_error("Writing"))
     }
 
     fn set_len(&self, length: u64) -> Result<(), StorageError> {
-        self.file.set_len(length).map_err(self.failed("Resizing"))
+        self.file.set_len(length).map_err(self.io_error("Resizing"))
     }
 
     fn sync(&self) -> Result<(), StorageError> {
-        self.file.sync_data().map_err(self.failed("Syncing"))
+        self.file.sync_data().map_err(self.io_error("Syncing"))
     }
 }

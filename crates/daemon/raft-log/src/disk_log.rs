@@ -9,15 +9,15 @@ use model::{Guid, VoterId};
 use crate::directory::DiskDirectory;
 use crate::error::StorageError;
 use crate::identity::Identity;
-use crate::journal::{Journal, Saved, Sizes};
-use crate::outer_mark::{Known, OuterMark};
+use crate::journal::{Journal, SavedSnapshots, Sizes};
 use crate::recovery;
+use crate::second_mark::{SecondMarkFile, SecondMarkState};
 use crate::{LogStore, SnapshotStore, snapshot_file};
 
 /// 4 MiB: a crowd of small files neither, and what a snapshot makes needless is soon free.
 const SIZES: Sizes = Sizes { segment_bytes: 4 << 20, trailing_entries: 1_000 };
 
-/// A second mark outside of the log's directory (`outer_mark`): beside the settings, so that settings without their log are noticed.
+/// A second mark outside of the log's directory (`second_mark`): beside the settings, so that settings without their log are noticed.
 #[derive(Clone, Debug)]
 pub struct SecondMark {
     pub path: PathBuf,
@@ -26,26 +26,26 @@ pub struct SecondMark {
 }
 
 impl SecondMark {
-    fn of(&self, identity: Identity) -> OuterMark<DiskDirectory> {
-        let folder = self.path.parent().filter(|folder| *folder != Path::new("")).unwrap_or(Path::new("."));
+    fn file_for(&self, identity: Identity) -> SecondMarkFile<DiskDirectory> {
+        let directory = self.path.parent().filter(|directory| *directory != Path::new("")).unwrap_or(Path::new("."));
         let name = self.path.file_name().unwrap_or_default().to_string_lossy();
-        OuterMark::new(DiskDirectory::shared(folder.to_owned()), &name, identity, self.fresh_number)
+        SecondMarkFile::new(DiskDirectory::shared(directory.to_owned()), &name, identity, self.fresh_number)
     }
 }
 
 /// Writes beside settings that were just made that their voter has no log yet.
-pub fn announce(mark: &Path, cluster: Guid, voter: VoterId) -> Result<(), StorageError> {
-    SecondMark { path: mark.to_owned(), fresh_number: 0 }.of(Identity { cluster, voter }).announce()
+pub fn init_second_mark(mark: &Path, cluster: Guid, voter: VoterId) -> Result<(), StorageError> {
+    SecondMark { path: mark.to_owned(), fresh_number: 0 }.file_for(Identity { cluster, voter }).init()
 }
 
 /// Writes to the log in this directory that it is not all that its voter acknowledged, as others have proved: it is not loaded again.
-pub fn condemn(path: &Path, why: &str) -> Result<(), StorageError> {
-    recovery::condemn(&DiskDirectory::shared(path.to_owned()), why)
+pub fn mark_lost(path: &Path, reason: &str) -> Result<(), StorageError> {
+    recovery::mark_lost(&DiskDirectory::shared(path.to_owned()), reason)
 }
 
 /// Whether [`condemn`] was called for it.
-pub fn is_condemned(path: &Path) -> bool {
-    recovery::is_condemned(path)
+pub fn is_marked_lost(path: &Path) -> bool {
+    recovery::is_marked_lost(path)
 }
 
 /// An opened, locked directory.
@@ -66,8 +66,8 @@ impl DiskLog {
     /// only not be mounted.
     pub fn open_marked(path: &Path, cluster: Guid, voter: VoterId, mark: SecondMark) -> Result<DiskLog, StorageError> {
         let identity = Identity { cluster, voter };
-        if let (known @ Known::Log { .. }, false) = (mark.of(identity).read(), path.exists()) {
-            known.check_new(&path.display().to_string())?;
+        if let (state @ SecondMarkState::Log { .. }, false) = (mark.file_for(identity).read(), path.exists()) {
+            state.check_new(&path.display().to_string())?;
         }
         Ok(DiskLog::open(path, cluster, voter)?.with_mark(mark))
     }
@@ -91,10 +91,11 @@ impl DiskLog {
 
     /// Reads and checks everything. The two halves may go to two threads.
     pub fn load(self) -> Result<(DiskLogWriter, DiskSnapshots, Stored), StorageError> {
-        let mark = self.second_mark.map(|mark| mark.of(self.identity));
+        let mark = self.second_mark.map(|mark| mark.file_for(self.identity));
         let (journal, stored) = recovery::recover(self.directory.clone(), self.identity, SIZES, mark)?;
-        let saved = journal.saved.clone();
-        let snapshots = DiskSnapshots { directory: self.directory, seal: self.identity.seal(), saved };
+        let saved_snapshots = journal.saved_snapshots.clone();
+        let snapshots =
+            DiskSnapshots { directory: self.directory, checksum_seed: self.identity.checksum_seed(), saved_snapshots };
         Ok((DiskLogWriter { journal }, snapshots, stored))
     }
 }
@@ -105,8 +106,8 @@ pub struct DiskLogWriter {
 
 impl DiskLogWriter {
     /// This voter has never written anything, as the second mark proves ([`announce`]). Any other empty log may stand for one that was lost.
-    pub fn is_first(&self) -> bool {
-        self.journal.is_first
+    pub fn is_pristine(&self) -> bool {
+        self.journal.is_pristine
     }
 }
 
@@ -118,12 +119,12 @@ impl LogStore for DiskLogWriter {
 
 pub struct DiskSnapshots {
     directory: DiskDirectory,
-    seal: u32,
-    saved: Saved,
+    checksum_seed: u32,
+    saved_snapshots: SavedSnapshots,
 }
 
 impl SnapshotStore for DiskSnapshots {
     fn save_snapshot(&mut self, snapshot: &Snapshot) -> Result<(), StorageError> {
-        snapshot_file::save(&self.directory, self.seal, &self.saved, snapshot)
+        snapshot_file::save(&self.directory, self.checksum_seed, &self.saved_snapshots, snapshot)
     }
 }

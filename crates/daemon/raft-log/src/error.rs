@@ -6,11 +6,11 @@ use std::io;
 #[derive(Debug)]
 pub enum StorageError {
     /// The system refused: disk full, no permission, a device that fails.
-    Io { path: String, doing: &'static str, source: io::Error },
+    Io { path: String, operation: &'static str, source: io::Error },
     /// Something acknowledged is not there as it was written.
-    Damaged { path: String, what: String },
+    Damaged { path: String, detail: String },
     /// What this voter acknowledged is not there: the directory was emptied or replaced, or an older copy was put in its place.
-    Lost { path: String, what: String },
+    Lost { path: String, detail: String },
     /// The directory belongs to another cluster or voter.
     Foreign { path: String, found: String, expected: String },
     /// Written by a newer version.
@@ -24,10 +24,10 @@ pub enum StorageError {
 impl fmt::Display for StorageError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            StorageError::Io { path, doing, source } => write!(f, "{doing} {path} failed: {source}."),
-            StorageError::Damaged { path, what } => write!(f, "{path} is damaged ({what})."),
-            StorageError::Lost { path, what } => {
-                write!(f, "{path} does not hold what this node has acknowledged: {what}.")
+            StorageError::Io { path, operation, source } => write!(f, "{operation} {path} failed: {source}."),
+            StorageError::Damaged { path, detail } => write!(f, "{path} is damaged ({detail})."),
+            StorageError::Lost { path, detail } => {
+                write!(f, "{path} does not hold what this node has acknowledged: {detail}.")
             }
             StorageError::Foreign { path, found, expected } => write!(
                 f,
@@ -57,11 +57,11 @@ impl StorageError {
         matches!(self, StorageError::Damaged { .. } | StorageError::Lost { .. })
     }
 
-    pub(crate) fn lost(path: impl Into<String>, what: impl Into<String>) -> StorageError {
-        StorageError::Lost { path: path.into(), what: what.into() }
+    pub(crate) fn lost(path: impl Into<String>, detail: impl Into<String>) -> StorageError {
+        StorageError::Lost { path: path.into(), detail: detail.into() }
     }
 
-    pub(crate) fn damaged(path: impl Into<String>, what: impl Into<String>) -> StorageError {
-        StorageError::Damaged { path: path.into(), what: what.into() }
+    pub(crate) fn damaged(path: impl Into<String>, detail: impl Into<String>) -> StorageError {
+        StorageError::Damaged { path: path.into(), detail: detail.into() }
     }
 }

@@ -2,7 +2,7 @@
 
 use model::{Guid, VoterId};
 
-use crate::directory::{Directory, RandomFile};
+use crate::directory::{Directory, RandomAccessFile};
 use crate::error::StorageError;
 
 pub(crate) const NAME: &str = "identity";
@@ -18,16 +18,16 @@ pub(crate) struct Identity {
 
 impl Identity {
     fn text(&self, format: u32) -> String {
-        with_checksum(format!("quorate log\nformat {format}\n{}", self.facts()))
+        with_checksum(format!("quorate log\nformat {format}\n{}", self.owner_lines()))
     }
 
     /// A line for each.
-    pub(crate) fn facts(&self) -> String {
+    pub(crate) fn owner_lines(&self) -> String {
         format!("cluster {}\nnode {}\nstorage {}\n", self.cluster, self.voter.node, self.voter.storage)
     }
 
     /// What every checksum starts from: a file of another log has none that fits.
-    pub(crate) fn seal(&self) -> u32 {
+    pub(crate) fn checksum_seed(&self) -> u32 {
         crc32fast::hash(self.text(FORMAT).as_bytes())
     }
 

@@ -11,11 +11,11 @@ use std::sync::{Arc, Mutex};
 use consensus::io::Persist;
 
 use crate::LogStore;
-use crate::directory::{Directory, RandomFile};
+use crate::directory::{Directory, RandomAccessFile};
 use crate::error::StorageError;
 use crate::mark::MarkFile;
-use crate::outer_mark::OuterMark;
 use crate::record::{self, Base, Body, Record, SnapshotRef};
+use crate::second_mark::SecondMarkFile;
 use crate::snapshot_file;
 
 const PREFIX: &str = "journal-";
@@ -26,7 +26,7 @@ pub(crate) fn segment_name(first: u64) -> String {
 }
 
 /// The first sequence of the segment with this name.
-pub(crate) fn segment_first(name: &str) -> Option<u64> {
+pub(crate) fn parse_segment_name(name: &str) -> Option<u64> {
     let first = u64::from_str_radix(name.strip_prefix(PREFIX)?, 16).ok()?;
     (segment_name(first) == name).then_some(first)
 }
@@ -46,15 +46,15 @@ pub(crate) struct Segment {
 }
 
 /// Where snapshots that were saved by another thread wait for the next write.
-pub(crate) type Saved = Arc<Mutex<Vec<SnapshotRef>>>;
+pub(crate) type SavedSnapshots = Arc<Mutex<Vec<SnapshotRef>>>;
 
 pub(crate) struct Journal<D: Directory> {
     pub(crate) directory: D,
-    pub(crate) seal: u32,
+    pub(crate) checksum_seed: u32,
     pub(crate) sizes: Sizes,
     pub(crate) mark: MarkFile<D::File>,
     /// `None` where there is no place for it.
-    pub(crate) outer_mark: Option<OuterMark<D>>,
+    pub(crate) second_mark: Option<SecondMarkFile<D>>,
     /// What holds now: the next segment begins with it.
     pub(crate) base: Base,
     /// In order; the last one is written to.
@@ -62,31 +62,34 @@ pub(crate) struct Journal<D: Directory> {
     pub(crate) file: Option<D::File>,
     pub(crate) position: u64,
     pub(crate) next_sequence: u64,
-    pub(crate) saved: Saved,
+    pub(crate) saved_snapshots: SavedSnapshots,
     /// Snapshots that nothing names any more once the present write is acknowledged.
-    pub(crate) needless: Vec<SnapshotRef>,
+    pub(crate) obsolete_snapshots: Vec<SnapshotRef>,
     pub(crate) buffer: Vec<u8>,
     pub(crate) stopped: bool,
     /// Nothing was ever written to the log of this voter, as the second mark proves.
-    pub(crate) is_first: bool,
+    pub(crate) is_pristine: bool,
 }
 
 impl<D: Directory> Journal<D> {
     /// Writes without waiting for the disk; `sync` acknowledges.
     pub(crate) fn append(&mut self, batches: &[Persist]) -> Result<(), StorageError> {
-        self.guarded(|journal| journal.append_all(batches))
+        self.stop_on_error(|journal| journal.append_all(batches))
     }
 
     pub(crate) fn sync(&mut self) -> Result<(), StorageError> {
-        self.guarded(Self::acknowledge)
+        self.stop_on_error(Self::acknowledge)
     }
 
     /// After an error it is not known what is on the disk (fsync(2): a second try may succeed and prove nothing).
-    fn guarded(&mut self, act: impl FnOnce(&mut Self) -> Result<(), StorageError>) -> Result<(), StorageError> {
+    fn stop_on_error(
+        &mut self,
+        operation: impl FnOnce(&mut Self) -> Result<(), StorageError>,
+    ) -> Result<(), StorageError> {
         if self.stopped {
             return Err(StorageError::Stopped);
         }
-        let result = act(self);
+        let result = operation(self);
         self.stopped = result.is_err();
         result
     }
@@ -97,23 +100,23 @@ impl<D: Directory> Journal<D> {
         let bytes: usize = batches.iter().flat_map(|batch| &batch.entries).map(|entry| entry.data.len() + 32).sum();
         let full = self.position + bytes as u64 + 256 * (batches.len() as u64 + 1) > self.sizes.segment_bytes;
         if self.file.is_none() || full || replaced {
-            self.begin_segment()?;
+            self.start_segment()?;
         }
         let mut last_index = 0;
         for batch in batches {
             let snapshot = match &batch.snapshot {
-                Some(snapshot) => Some(snapshot_file::write(&self.directory, self.seal, snapshot)?),
+                Some(snapshot) => Some(snapshot_file::write(&self.directory, self.checksum_seed, snapshot)?),
                 None => None,
             };
             if let Some(snapshot) = snapshot {
-                self.name_snapshot(snapshot);
+                self.set_snapshot(snapshot);
                 last_index = 0;
             }
             self.base.vote = batch.vote.unwrap_or(self.base.vote);
             last_index = batch.entries.last().map_or(last_index, |entry| entry.index.max(last_index));
-            self.put(Body::Batch { vote: batch.vote, snapshot, entries: batch.entries.clone() });
+            self.encode_record(Body::Batch { vote: batch.vote, snapshot, entries: batch.entries.clone() });
         }
-        self.put_saved();
+        self.encode_saved_snapshots();
         let file = self.file.as_ref().expect("a segment was begun");
         file.write_at(&self.buffer, self.position)?;
         self.position += self.buffer.len() as u64;
@@ -126,41 +129,41 @@ impl<D: Directory> Journal<D> {
         Ok(())
     }
 
-    fn put_saved(&mut self) {
-        let saved = std::mem::take(&mut *self.saved.lock().expect("no thread dies with the lock"));
+    fn encode_saved_snapshots(&mut self) {
+        let saved = std::mem::take(&mut *self.saved_snapshots.lock().expect("no thread dies with the lock"));
         for saved in saved {
             // Or the leader's snapshot was faster.
-            if self.base.snapshot.is_none_or(|now| now.index < saved.index) {
-                self.name_snapshot(saved);
-                self.put(Body::Saved(saved));
+            if self.base.snapshot.is_none_or(|current| current.index < saved.index) {
+                self.set_snapshot(saved);
+                self.encode_record(Body::Saved(saved));
             } else {
-                self.needless.push(saved);
+                self.obsolete_snapshots.push(saved);
             }
         }
     }
 
-    fn name_snapshot(&mut self, snapshot: SnapshotRef) {
-        self.needless.extend(self.base.snapshot.replace(snapshot));
+    fn set_snapshot(&mut self, snapshot: SnapshotRef) {
+        self.obsolete_snapshots.extend(self.base.snapshot.replace(snapshot));
     }
 
-    fn put(&mut self, body: Body) {
+    fn encode_record(&mut self, body: Body) {
         let record = Record { sequence: self.next_sequence, acknowledged: self.mark.mark.acknowledged, body };
-        record::encode(&mut self.buffer, self.seal, &record);
+        record::encode(&mut self.buffer, self.checksum_seed, &record);
         self.next_sequence += 1;
     }
 
-    fn begin_segment(&mut self) -> Result<(), StorageError> {
+    fn start_segment(&mut self) -> Result<(), StorageError> {
         let first = self.next_sequence;
         if let Some(full) = &self.file {
             // Only the last segment may have a torn end.
             full.sync()?;
         }
         let file = self.directory.create(&segment_name(first))?;
-        let mut at = 0;
-        while at < self.sizes.segment_bytes {
-            let part = (self.sizes.segment_bytes - at).min(ZEROS.len() as u64);
-            file.write_at(&ZEROS[..part as usize], at)?;
-            at += part;
+        let mut offset = 0;
+        while offset < self.sizes.segment_bytes {
+            let length = (self.sizes.segment_bytes - offset).min(ZEROS.len() as u64);
+            file.write_at(&ZEROS[..length as usize], offset)?;
+            offset += length;
         }
         // With its length, which later syncs then need not write.
         file.sync()?;
@@ -168,7 +171,7 @@ impl<D: Directory> Journal<D> {
         self.segments.push_back(Segment { first, last_index: 0 });
         self.file = Some(file);
         self.position = 0;
-        self.put(Body::Base(self.base));
+        self.encode_record(Body::Base(self.base));
         Ok(())
     }
 
@@ -179,20 +182,20 @@ impl<D: Directory> Journal<D> {
         }
         file.sync()?;
         self.mark.write(self.next_sequence - 1, self.mark.mark.oldest)?;
-        self.write_outer_mark();
-        self.remove_needless()
+        self.write_second_mark();
+        self.remove_obsolete()
     }
 
     /// Left where it is when it cannot be written: a mark behind the log does no harm.
-    fn write_outer_mark(&mut self) {
-        let Some(mark) = &self.outer_mark else { return };
+    fn write_second_mark(&mut self) {
+        let Some(mark) = &self.second_mark else { return };
         if let Err(error) = mark.write(self.next_sequence - 1) {
             tracing::warn!("{error} From now on an older copy of the log may not be noticed.");
-            self.outer_mark = None;
+            self.second_mark = None;
         }
     }
 
-    fn remove_needless(&mut self) -> Result<(), StorageError> {
+    fn remove_obsolete(&mut self) -> Result<(), StorageError> {
         let Some(snapshot) = self.base.snapshot else { return Ok(()) };
         let covered = snapshot.index.saturating_sub(self.sizes.trailing_entries);
         let mut names = BTreeSet::new();
@@ -203,8 +206,8 @@ impl<D: Directory> Journal<D> {
             self.mark.write(self.mark.mark.acknowledged, self.segments[0].first)?;
             self.mark.sync()?;
         }
-        let needless = std::mem::take(&mut self.needless);
-        names.extend(needless.iter().filter(|needless| **needless != snapshot).map(snapshot_file::name_of));
+        let obsolete = std::mem::take(&mut self.obsolete_snapshots);
+        names.extend(obsolete.iter().filter(|obsolete| **obsolete != snapshot).map(snapshot_file::name_of));
         names.iter().try_for_each(|name| self.directory.remove(name))
     }
 }

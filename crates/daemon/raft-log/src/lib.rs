@@ -4,7 +4,7 @@
 //! Never here: what an entry means, and any repair. What was acknowledged is there at the next start, or the node does not
 //! start: an unacknowledged torn end is cut off without a word, everything else that is not as it was written stops the node with
 //! a `StorageError`, and nothing on the disk is touched. So does a directory that was emptied, or has an older copy of the log:
-//! a second mark, beside the node's settings, knows better (`outer_mark`).
+//! a second mark, beside the node's settings, knows better (`second_mark`).
 //!
 //! Why a journal of our own: the log in use is in memory (`consensus`), so the disk only ever appends, and is read once at
 //! start. A store with tables and an index has nothing to do here. Measured with fjall 3.1: the speed is the same, both wait
@@ -21,17 +21,17 @@ mod identity;
 mod journal;
 mod mark;
 mod memory_log;
-mod outer_mark;
 mod record;
 mod recovery;
+mod second_mark;
 mod simulated;
 mod snapshot_file;
 
 use consensus::io::{Persist, Snapshot};
 
-pub use disk_log::{DiskLog, DiskLogWriter, DiskSnapshots, SecondMark, announce, condemn, is_condemned};
+pub use disk_log::{DiskLog, DiskLogWriter, DiskSnapshots, SecondMark, init_second_mark, is_marked_lost, mark_lost};
 pub use error::StorageError;
-pub use memory_log::{Image, MemoryLog};
+pub use memory_log::{DiskImage, MemoryLog};
 
 /// The journal's side, for the thread that writes.
 pub trait LogStore {

@@ -4,7 +4,7 @@
 //! Overwritten after each sync of the journal and left to the kernel to flush: after a kill it is exact; after a loss of power it may
 //! be some seconds behind, and the stamps in the journal's records (`record`) are the only witness for those.
 
-use crate::directory::{Directory, RandomFile};
+use crate::directory::{Directory, RandomAccessFile};
 use crate::error::StorageError;
 
 pub(crate) const NAME: &str = "mark";
@@ -15,7 +15,7 @@ const SLOT_BYTES: usize = 40;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Mark {
-    turn: u64,
+    generation: u64,
     /// Every record up to this sequence is on disk.
     pub(crate) acknowledged: u64,
     /// The sequence that the oldest segment of the journal begins with.
@@ -24,22 +24,28 @@ pub(crate) struct Mark {
 
 pub(crate) struct MarkFile<F> {
     file: F,
-    seal: u32,
+    checksum_seed: u32,
     pub(crate) mark: Mark,
 }
 
-impl<F: RandomFile> MarkFile<F> {
-    pub(crate) fn create(directory: &impl Directory<File = F>, seal: u32) -> Result<MarkFile<F>, StorageError> {
-        let mut mark =
-            MarkFile { file: directory.create(NAME)?, seal, mark: Mark { turn: 0, acknowledged: 0, oldest: 1 } };
+impl<F: RandomAccessFile> MarkFile<F> {
+    pub(crate) fn create(
+        directory: &impl Directory<File = F>,
+        checksum_seed: u32,
+    ) -> Result<MarkFile<F>, StorageError> {
+        let mut mark = MarkFile {
+            file: directory.create(NAME)?,
+            checksum_seed,
+            mark: Mark { generation: 0, acknowledged: 0, oldest: 1 },
+        };
         mark.write(0, 1)?;
         mark.write(0, 1)?;
         mark.sync()?;
         Ok(mark)
     }
 
-    pub(crate) fn open(directory: &impl Directory<File = F>, seal: u32) -> Result<MarkFile<F>, StorageError> {
-        let damaged = |what: &str| StorageError::damaged(directory.path_of(NAME), what);
+    pub(crate) fn open(directory: &impl Directory<File = F>, checksum_seed: u32) -> Result<MarkFile<F>, StorageError> {
+        let damaged = |detail: &str| StorageError::damaged(directory.path_of(NAME), detail);
         if !directory.list()?.iter().any(|name| name == NAME) {
             return Err(damaged("it is missing"));
         }
@@ -47,27 +53,27 @@ impl<F: RandomFile> MarkFile<F> {
         let contents = file.read_all()?;
         let slot = |number: u64| {
             let start = (number * SLOT_SPACING) as usize;
-            let slot = decode(contents.get(start..start + SLOT_BYTES)?, seal)?;
+            let slot = decode(contents.get(start..start + SLOT_BYTES)?, checksum_seed)?;
             // Each turn has its place.
-            (slot.turn % 2 == number).then_some(slot)
+            (slot.generation % 2 == number).then_some(slot)
         };
         // A slot lies within one sector, which a disk writes as a whole or not: both have to be good.
         match (slot(0), slot(1)) {
             (Some(even), Some(odd)) => {
-                let mark = if even.turn > odd.turn { even } else { odd };
-                Ok(MarkFile { file, seal, mark })
+                let mark = if even.generation > odd.generation { even } else { odd };
+                Ok(MarkFile { file, checksum_seed, mark })
             }
             _ => Err(damaged("its checksum is wrong")),
         }
     }
 
     pub(crate) fn write(&mut self, acknowledged: u64, oldest: u64) -> Result<(), StorageError> {
-        self.mark = Mark { turn: self.mark.turn + 1, acknowledged, oldest };
-        self.file.write_at(&encode(&self.mark, self.seal), self.mark.turn % 2 * SLOT_SPACING)
+        self.mark = Mark { generation: self.mark.generation + 1, acknowledged, oldest };
+        self.file.write_at(&encode(&self.mark, self.checksum_seed), self.mark.generation % 2 * SLOT_SPACING)
     }
 
     /// Both slots again, and on disk: what was read may have been in the kernel's memory only.
-    pub(crate) fn renew(&mut self, acknowledged: u64) -> Result<(), StorageError> {
+    pub(crate) fn rewrite(&mut self, acknowledged: u64) -> Result<(), StorageError> {
         self.write(acknowledged, self.mark.oldest)?;
         self.write(acknowledged, self.mark.oldest)?;
         self.sync()
@@ -78,25 +84,25 @@ impl<F: RandomFile> MarkFile<F> {
     }
 }
 
-fn encode(mark: &Mark, seal: u32) -> [u8; SLOT_BYTES] {
+fn encode(mark: &Mark, checksum_seed: u32) -> [u8; SLOT_BYTES] {
     let mut slot = [0; SLOT_BYTES];
     slot[0..4].copy_from_slice(&MAGIC.to_le_bytes());
-    slot[8..16].copy_from_slice(&mark.turn.to_le_bytes());
+    slot[8..16].copy_from_slice(&mark.generation.to_le_bytes());
     slot[16..24].copy_from_slice(&mark.acknowledged.to_le_bytes());
     slot[24..32].copy_from_slice(&mark.oldest.to_le_bytes());
-    let checksum = checksum(&slot, seal);
+    let checksum = checksum(&slot, checksum_seed);
     slot[32..36].copy_from_slice(&checksum.to_le_bytes());
     slot
 }
 
-fn checksum(slot: &[u8], seal: u32) -> u32 {
-    let mut hasher = crc32fast::Hasher::new_with_initial(seal);
+fn checksum(slot: &[u8], checksum_seed: u32) -> u32 {
+    let mut hasher = crc32fast::Hasher::new_with_initial(checksum_seed);
     hasher.update(&slot[..32]);
     hasher.finalize()
 }
 
-fn decode(slot: &[u8], seal: u32) -> Option<Mark> {
+fn decode(slot: &[u8], checksum_seed: u32) -> Option<Mark> {
     let number = |at: usize| Some(u64::from_le_bytes(slot.get(at..at + 8)?.try_into().ok()?));
-    let mark = Mark { turn: number(8)?, acknowledged: number(16)?, oldest: number(24)? };
-    (encode(&mark, seal) == *slot).then_some(mark)
+    let mark = Mark { generation: number(8)?, acknowledged: number(16)?, oldest: number(24)? };
+    (encode(&mark, checksum_seed) == *slot).then_some(mark)
 }

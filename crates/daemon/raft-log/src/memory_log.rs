@@ -1,7 +1,7 @@
 //! The log on a simulated disk: the same code as on a real one, above a directory in memory.
 //!
 //! Its owner decides when a write reaches the disk ([`MemoryLog::begin_write`], [`MemoryLog::complete_writes`]) and
-//! what is left when the power fails, and what is done to the disk behind the node's back: [`MemoryLog::empty`], [`MemoryLog::restore`].
+//! what is left when the power fails, and what is done to the disk behind the node's back: [`MemoryLog::wipe`], [`MemoryLog::restore`].
 
 use consensus::io::{Persist, Snapshot, Stored};
 use model::{Guid, VoterId};
@@ -9,7 +9,7 @@ use model::{Guid, VoterId};
 use crate::error::StorageError;
 use crate::identity::Identity;
 use crate::journal::{Journal, Sizes};
-use crate::outer_mark::OuterMark;
+use crate::second_mark::SecondMarkFile;
 use crate::simulated::SimulatedDirectory;
 use crate::{LogStore, SnapshotStore, recovery, snapshot_file};
 
@@ -20,7 +20,7 @@ const SIZES: Sizes = Sizes { segment_bytes: 16 << 10, trailing_entries: 50 };
 const MARK: &str = "node.mark";
 
 /// A copy of the log's directory.
-pub struct Image(SimulatedDirectory);
+pub struct DiskImage(SimulatedDirectory);
 
 pub struct MemoryLog {
     directory: SimulatedDirectory,
@@ -44,26 +44,26 @@ impl MemoryLog {
             journal: None,
             last_number: 0,
         };
-        log.mark().announce().expect("a simulated disk takes everything");
+        log.mark().init().expect("a simulated disk takes everything");
         log
     }
 
-    fn mark(&self) -> OuterMark<SimulatedDirectory> {
-        OuterMark::new(self.settings.clone(), MARK, self.identity, self.fresh_number)
+    fn mark(&self) -> SecondMarkFile<SimulatedDirectory> {
+        SecondMarkFile::new(self.settings.clone(), MARK, self.identity, self.fresh_number)
     }
 
     /// The log's directory is emptied, or its disk not mounted. The node must be down, here and below.
-    pub fn empty(&mut self) {
-        self.restore(&Image(SimulatedDirectory::default()));
+    pub fn wipe(&mut self) {
+        self.restore(&DiskImage(SimulatedDirectory::default()));
     }
 
     /// A copy as a backup makes it, also while the node runs.
-    pub fn image(&self) -> Image {
-        Image(self.directory.settled_copy())
+    pub fn image(&self) -> DiskImage {
+        DiskImage(self.directory.synced_copy())
     }
 
     /// The log's directory goes back to this copy. The settings stay.
-    pub fn restore(&mut self, image: &Image) {
+    pub fn restore(&mut self, image: &DiskImage) {
         self.journal = None;
         self.directory = image.0.copy();
         self.fresh_number += 1;
@@ -75,13 +75,13 @@ impl MemoryLog {
     }
 
     /// Others have proved that the log is not all that its voter acknowledged: it is not loaded again.
-    pub fn condemn(&mut self, why: &str) -> Result<(), StorageError> {
-        recovery::condemn(&self.directory, why)
+    pub fn mark_lost(&mut self, reason: &str) -> Result<(), StorageError> {
+        recovery::mark_lost(&self.directory, reason)
     }
 
     /// Nothing was written before the last `load`, as the second mark proves.
-    pub fn is_first(&self) -> bool {
-        self.journal.as_ref().is_some_and(|journal| journal.is_first)
+    pub fn is_pristine(&self) -> bool {
+        self.journal.as_ref().is_some_and(|journal| journal.is_pristine)
     }
 
     /// The next sync fails, as Linux has it: what was written stays readable, counts as synced from then on, and is not on the disk.
@@ -132,7 +132,7 @@ impl LogStore for MemoryLog {
 
 impl SnapshotStore for MemoryLog {
     fn save_snapshot(&mut self, snapshot: &Snapshot) -> Result<(), StorageError> {
-        let (directory, seal) = (self.directory.clone(), self.identity.seal());
-        snapshot_file::save(&directory, seal, &self.journal()?.saved.clone(), snapshot)
+        let (directory, checksum_seed) = (self.directory.clone(), self.identity.checksum_seed());
+        snapshot_file::save(&directory, checksum_seed, &self.journal()?.saved_snapshots.clone(), snapshot)
     }
 }

@@ -51,7 +51,7 @@ pub(crate) struct Record {
 }
 
 /// Appends a record to `buffer`.
-pub(crate) fn encode(buffer: &mut Vec<u8>, seal: u32, record: &Record) {
+pub(crate) fn encode(buffer: &mut Vec<u8>, checksum_seed: u32, record: &Record) {
     let start = buffer.len();
     buffer.extend_from_slice(&MAGIC.to_le_bytes());
     let kind: u32 = match record.body {
@@ -79,33 +79,33 @@ pub(crate) fn encode(buffer: &mut Vec<u8>, seal: u32, record: &Record) {
     let length = (buffer.len() - start - HEADER_BYTES) as u32;
     buffer[start + 8..start + 12].copy_from_slice(&length.to_le_bytes());
     buffer.resize(buffer.len().next_multiple_of(ALIGNMENT), 0);
-    let checksum = checksum(&buffer[start..], seal);
+    let checksum = checksum(&buffer[start..], checksum_seed);
     buffer[start + 12..start + 16].copy_from_slice(&checksum.to_le_bytes());
 }
 
 /// The record at the start of `bytes` and how many of them it takes; `None` if there is no good one.
-pub(crate) fn decode(bytes: &[u8], seal: u32) -> Option<(Record, usize)> {
+pub(crate) fn decode(bytes: &[u8], checksum_seed: u32) -> Option<(Record, usize)> {
     let mut header = Reader(bytes.get(..HEADER_BYTES)?);
     let (magic, kind) = (header.u32()?, header.u32()?);
     let (length, expected) = (header.u32()? as usize, header.u32()?);
     let (sequence, acknowledged) = (header.u64()?, header.u64()?);
-    let taken = (HEADER_BYTES + length).next_multiple_of(ALIGNMENT);
-    if magic != MAGIC || checksum(bytes.get(..taken)?, seal) != expected {
+    let size = (HEADER_BYTES + length).next_multiple_of(ALIGNMENT);
+    if magic != MAGIC || checksum(bytes.get(..size)?, checksum_seed) != expected {
         return None;
     }
     let mut body = Reader(&bytes[HEADER_BYTES..HEADER_BYTES + length]);
     let body = decode_body(kind, &mut body).filter(|_| body.0.is_empty())?;
-    Some((Record { sequence, acknowledged, body }, taken))
+    Some((Record { sequence, acknowledged, body }, size))
 }
 
 /// Any good record in `bytes`, wherever it begins.
-pub(crate) fn find(bytes: &[u8], seal: u32) -> impl Iterator<Item = Record> + '_ {
-    let starts = (0..bytes.len()).filter(move |at| bytes[*at..].starts_with(&MAGIC.to_le_bytes()));
-    starts.filter_map(move |at| decode(&bytes[at..], seal).map(|(record, _)| record))
+pub(crate) fn find(bytes: &[u8], checksum_seed: u32) -> impl Iterator<Item = Record> + '_ {
+    let starts = (0..bytes.len()).filter(move |offset| bytes[*offset..].starts_with(&MAGIC.to_le_bytes()));
+    starts.filter_map(move |offset| decode(&bytes[offset..], checksum_seed).map(|(record, _)| record))
 }
 
-fn checksum(record: &[u8], seal: u32) -> u32 {
-    let mut hasher = crc32fast::Hasher::new_with_initial(seal);
+fn checksum(record: &[u8], checksum_seed: u32) -> u32 {
+    let mut hasher = crc32fast::Hasher::new_with_initial(checksum_seed);
     hasher.update(&record[..12]);
     hasher.update(&record[16..]);
     hasher.finalize()
@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn records_survive() {
+    fn records_round_trip() {
         let mut buffer = Vec::new();
         records().iter().for_each(|record| encode(&mut buffer, 7, record));
         let mut rest = &buffer[..];
@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn every_flipped_bit_is_noticed() {
+    fn every_bit_flip_is_detected() {
         for record in records() {
             let mut buffer = Vec::new();
             encode(&mut buffer, 7, &record);

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use crate::directory::{Directory, RandomFile};
+use crate::directory::{Directory, RandomAccessFile};
 use crate::error::StorageError;
 
 const SECTOR_BYTES: usize = 512;
@@ -32,13 +32,13 @@ impl Change {
 
 #[derive(Clone, Default)]
 struct Contents {
-    now: Vec<u8>,
+    current: Vec<u8>,
     durable: Vec<u8>,
     unsynced: Vec<Change>,
 }
 
 /// `None` removes the name.
-type Naming = (String, Option<u64>);
+type NameChange = (String, Option<u64>);
 
 #[derive(Default)]
 struct Disk {
@@ -46,18 +46,18 @@ struct Disk {
     next_file: u64,
     names: BTreeMap<String, u64>,
     durable_names: BTreeMap<String, u64>,
-    unsynced_names: Vec<Vec<Naming>>,
+    unsynced_names: Vec<Vec<NameChange>>,
     next_sync_fails: bool,
 }
 
 impl Disk {
-    fn name(&mut self, changes: Vec<Naming>) {
+    fn change_names(&mut self, changes: Vec<NameChange>) {
         apply_names(&mut self.names, &changes);
         self.unsynced_names.push(changes);
     }
 }
 
-fn apply_names(names: &mut BTreeMap<String, u64>, changes: &[Naming]) {
+fn apply_names(names: &mut BTreeMap<String, u64>, changes: &[NameChange]) {
     for (name, file) in changes {
         match file {
             Some(file) => names.insert(name.clone(), *file),
@@ -88,10 +88,10 @@ impl SimulatedDirectory {
         for contents in disk.files.values_mut() {
             // Mostly a power failure hits one write; often nothing of it, or all, is there.
             for change in std::mem::take(&mut contents.unsynced) {
-                let luck = below(4);
-                lose_part(&change, luck, below).iter().for_each(|change| change.apply(&mut contents.durable));
+                let outcome = below(4);
+                surviving_parts(&change, outcome, below).iter().for_each(|change| change.apply(&mut contents.durable));
             }
-            contents.now.clone_from(&contents.durable);
+            contents.current.clone_from(&contents.durable);
         }
         let live: Vec<u64> = disk.names.values().copied().collect();
         disk.files.retain(|file, _| live.contains(file));
@@ -102,8 +102,8 @@ impl SimulatedDirectory {
         let mut disk = self.disk();
         let file = disk.names[name];
         let contents = disk.files.get_mut(&file).unwrap();
-        change(&mut contents.now);
-        contents.durable = contents.now.clone();
+        change(&mut contents.current);
+        contents.durable = contents.current.clone();
         contents.unsynced.clear();
     }
 
@@ -112,11 +112,11 @@ impl SimulatedDirectory {
     }
 
     /// An independent copy, with everything on disk that was readable.
-    pub(crate) fn settled_copy(&self) -> SimulatedDirectory {
+    pub(crate) fn synced_copy(&self) -> SimulatedDirectory {
         let copy = self.copy();
         let mut disk = copy.disk();
         for contents in disk.files.values_mut() {
-            contents.durable = contents.now.clone();
+            contents.durable = contents.current.clone();
             contents.unsynced.clear();
         }
         disk.durable_names = disk.names.clone();
@@ -140,8 +140,8 @@ impl SimulatedDirectory {
     }
 }
 
-fn lose_part(change: &Change, luck: u64, below: &mut dyn FnMut(u64) -> u64) -> Vec<Change> {
-    match (change, luck) {
+fn surviving_parts(change: &Change, outcome: u64, below: &mut dyn FnMut(u64) -> u64) -> Vec<Change> {
+    match (change, outcome) {
         (_, 0) => Vec::new(),
         (change, 1) | (change @ Change::Length(_), _) => vec![change.clone()],
         (Change::Write { at, bytes }, _) => {
@@ -183,14 +183,14 @@ impl Directory for SimulatedDirectory {
         let file = disk.next_file;
         disk.next_file += 1;
         disk.files.insert(file, Contents::default());
-        disk.name(vec![(name.into(), Some(file))]);
+        disk.change_names(vec![(name.into(), Some(file))]);
         Ok(SimulatedFile { disk: self.disk.clone(), file })
     }
 
     fn rename(&self, from: &str, to: &str) -> Result<(), StorageError> {
         let mut disk = self.disk();
         let file = *disk.names.get(from).ok_or_else(|| missing(from))?;
-        disk.name(vec![(from.into(), None), (to.into(), Some(file))]);
+        disk.change_names(vec![(from.into(), None), (to.into(), Some(file))]);
         Ok(())
     }
 
@@ -199,7 +199,7 @@ impl Directory for SimulatedDirectory {
         if !disk.names.contains_key(name) {
             return Err(missing(name));
         }
-        disk.name(vec![(name.into(), None)]);
+        disk.change_names(vec![(name.into(), None)]);
         Ok(())
     }
 
@@ -216,7 +216,7 @@ impl Directory for SimulatedDirectory {
 
 fn missing(name: &str) -> StorageError {
     let source = std::io::ErrorKind::NotFound.into();
-    StorageError::Io { path: format!("simulated/{name}"), doing: "Opening", source }
+    StorageError::Io { path: format!("simulated/{name}"), operation: "Opening", source }
 }
 
 pub(crate) struct SimulatedFile {
@@ -225,22 +225,22 @@ pub(crate) struct SimulatedFile {
 }
 
 impl SimulatedFile {
-    fn with<T>(&self, act: impl FnOnce(&mut Contents) -> T) -> T {
+    fn with<T>(&self, operation: impl FnOnce(&mut Contents) -> T) -> T {
         let mut disk = self.disk.lock().expect("no thread dies with the lock");
-        act(disk.files.get_mut(&self.file).expect("an open file stays while its name does"))
+        operation(disk.files.get_mut(&self.file).expect("an open file stays while its name does"))
     }
 
     fn change(&self, change: Change) {
         self.with(|contents| {
-            change.apply(&mut contents.now);
+            change.apply(&mut contents.current);
             contents.unsynced.push(change);
         });
     }
 }
 
-impl RandomFile for SimulatedFile {
+impl RandomAccessFile for SimulatedFile {
     fn read_all(&self) -> Result<Vec<u8>, StorageError> {
-        Ok(self.with(|contents| contents.now.clone()))
+        Ok(self.with(|contents| contents.current.clone()))
     }
 
     fn write_at(&self, bytes: &[u8], at: u64) -> Result<(), StorageError> {
@@ -266,7 +266,7 @@ impl RandomFile for SimulatedFile {
             false => Ok(()),
             true => {
                 let source = std::io::Error::other("the device does not write");
-                Err(StorageError::Io { path: format!("simulated/{}", self.file), doing: "Syncing", source })
+                Err(StorageError::Io { path: format!("simulated/{}", self.file), operation: "Syncing", source })
             }
         }
     }

@@ -5,9 +5,9 @@ use bytes::Bytes;
 use consensus::io::{Snapshot, Voters};
 use model::VoterId;
 
-use crate::directory::{Directory, RandomFile};
+use crate::directory::{Directory, RandomAccessFile};
 use crate::error::StorageError;
-use crate::journal::Saved;
+use crate::journal::SavedSnapshots;
 use crate::record::{Reader, SnapshotRef};
 
 const MAGIC: u32 = 0x706e_5351;
@@ -19,14 +19,18 @@ pub(crate) fn name_of(snapshot: &SnapshotRef) -> String {
     format!("{PREFIX}{:016x}-{:016x}-{:08x}", snapshot.index, snapshot.term, snapshot.checksum)
 }
 
-pub(crate) fn is_ours(name: &str) -> bool {
+pub(crate) fn is_snapshot_name(name: &str) -> bool {
     name.starts_with(PREFIX)
 }
 
 /// On disk when this returns, under its final name.
-pub(crate) fn write(directory: &impl Directory, seal: u32, snapshot: &Snapshot) -> Result<SnapshotRef, StorageError> {
+pub(crate) fn write(
+    directory: &impl Directory,
+    checksum_seed: u32,
+    snapshot: &Snapshot,
+) -> Result<SnapshotRef, StorageError> {
     let header = header_of(snapshot);
-    let checksum = checksum(&header, &snapshot.data, seal);
+    let checksum = checksum(&header, &snapshot.data, checksum_seed);
     let written = SnapshotRef { index: snapshot.index, term: snapshot.term, checksum };
     let name = name_of(&written);
     let new_name = format!("{name}{NEW_SUFFIX}");
@@ -39,18 +43,22 @@ pub(crate) fn write(directory: &impl Directory, seal: u32, snapshot: &Snapshot) 
     Ok(written)
 }
 
-pub(crate) fn read(directory: &impl Directory, seal: u32, wanted: &SnapshotRef) -> Result<Snapshot, StorageError> {
-    let name = name_of(wanted);
-    let damaged = |what: &str| StorageError::damaged(directory.path_of(&name), what);
+pub(crate) fn read(
+    directory: &impl Directory,
+    checksum_seed: u32,
+    expected: &SnapshotRef,
+) -> Result<Snapshot, StorageError> {
+    let name = name_of(expected);
+    let damaged = |detail: &str| StorageError::damaged(directory.path_of(&name), detail);
     if !directory.list()?.contains(&name) {
         return Err(damaged("it is missing"));
     }
     let contents = Bytes::from(directory.open(&name)?.read_all()?);
-    if checksum(&contents, &[], seal) != wanted.checksum {
+    if checksum(&contents, &[], checksum_seed) != expected.checksum {
         return Err(damaged("its checksum is wrong"));
     }
     let snapshot = decode(&contents).ok_or_else(|| damaged("its header makes no sense"))?;
-    if (snapshot.index, snapshot.term) != (wanted.index, wanted.term) {
+    if (snapshot.index, snapshot.term) != (expected.index, expected.term) {
         return Err(damaged("it is another snapshot than its name says"));
     }
     Ok(snapshot)
@@ -86,8 +94,8 @@ fn decode(contents: &Bytes) -> Option<Snapshot> {
     (data.len() == length).then_some(Snapshot { index, term, voters, data })
 }
 
-fn checksum(header: &[u8], data: &[u8], seal: u32) -> u32 {
-    let mut hasher = crc32fast::Hasher::new_with_initial(seal);
+fn checksum(header: &[u8], data: &[u8], checksum_seed: u32) -> u32 {
+    let mut hasher = crc32fast::Hasher::new_with_initial(checksum_seed);
     hasher.update(header);
     hasher.update(data);
     hasher.finalize()
@@ -96,11 +104,11 @@ fn checksum(header: &[u8], data: &[u8], seal: u32) -> u32 {
 /// Writes a snapshot of this node's own state and leaves it for the journal to name.
 pub(crate) fn save(
     directory: &impl Directory,
-    seal: u32,
-    saved: &Saved,
+    checksum_seed: u32,
+    saved: &SavedSnapshots,
     snapshot: &Snapshot,
 ) -> Result<(), StorageError> {
-    let written = write(directory, seal, snapshot)?;
+    let written = write(directory, checksum_seed, snapshot)?;
     saved.lock().expect("no thread dies with the lock").push(written);
     Ok(())
 }

@@ -1,5 +1,5 @@
 //! What one service is told at its start: `node.toml` in its folder, written by the service itself when it is made a node
-//! ([`crate::setup`]), or by `quorate node add --settings` or `quorate dev`. Everything else is in the cluster database.
+//! ([`crate::lifecycle::setup`]), or by `quorate node add --settings` or `quorate dev`. Everything else is in the cluster database.
 
 use model::NodeKeys;
 use serde::{Deserialize, Serialize};
@@ -9,7 +9,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 
 /// Where metrics are served by default.
-const WEB_LISTEN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 3345);
+const DEFAULT_WEB_LISTEN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 3345);
 
 /// The file of one node.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -50,7 +50,7 @@ impl TryFrom<String> for WebListen {
             "" => return Ok(WebListen(None)),
             address => address
                 .parse()
-                .map_err(|_| format!("web_listen = {text:?} is no address with a port, as {WEB_LISTEN}"))?,
+                .map_err(|_| format!("web_listen = {text:?} is no address with a port, as {DEFAULT_WEB_LISTEN}"))?,
         };
         Ok(WebListen(Some(address)))
     }
@@ -92,9 +92,9 @@ pub struct NodeAddress {
 }
 
 impl From<proto::join::NodeAddress> for NodeAddress {
-    fn from(told: proto::join::NodeAddress) -> NodeAddress {
-        let keys = NodeKeys::from_bytes(&told.keys);
-        NodeAddress { id: told.id, name: told.name, storage: told.storage, address: told.address, keys }
+    fn from(wire: proto::join::NodeAddress) -> NodeAddress {
+        let keys = NodeKeys::from_bytes(&wire.keys);
+        NodeAddress { id: wire.id, name: wire.name, storage: wire.storage, address: wire.address, keys }
     }
 }
 
@@ -133,7 +133,7 @@ impl std::error::Error for SettingsError {}
 impl Settings {
     pub fn load(path: &Path) -> Result<Settings, SettingsError> {
         let bytes = std::fs::read(path).map_err(|error| SettingsError::Read(path.into(), error))?;
-        let text = model::saved_text(&bytes).map_err(|why| SettingsError::Parse(path.into(), why))?;
+        let text = model::saved_text(&bytes).map_err(|reason| SettingsError::Parse(path.into(), reason))?;
         toml::from_str(&text).map_err(|error| SettingsError::Parse(path.into(), error.to_string()))
     }
 
@@ -147,19 +147,19 @@ impl Settings {
     }
 
     pub fn web_address(&self) -> Option<SocketAddr> {
-        self.web_listen.map_or(Some(WEB_LISTEN), |listen| listen.0)
+        self.web_listen.map_or(Some(DEFAULT_WEB_LISTEN), |listen| listen.0)
     }
 
     /// Whole and on disk, or not at all.
     pub fn save(&self, path: &Path) -> std::io::Result<()> {
-        let folder = path.parent().filter(|folder| *folder != Path::new("")).unwrap_or(Path::new("."));
-        std::fs::create_dir_all(folder)?;
-        let beside = path.with_extension("toml.new");
-        let mut file = File::create(&beside)?;
+        let directory = path.parent().filter(|directory| *directory != Path::new("")).unwrap_or(Path::new("."));
+        std::fs::create_dir_all(directory)?;
+        let temporary = path.with_extension("toml.new");
+        let mut file = File::create(&temporary)?;
         file.write_all(self.to_toml().as_bytes())?;
         file.sync_all()?;
-        std::fs::rename(&beside, path)?;
-        File::open(folder)?.sync_all()
+        std::fs::rename(&temporary, path)?;
+        File::open(directory)?.sync_all()
     }
 
     pub fn to_toml(&self) -> String {
@@ -176,14 +176,14 @@ mod tests {
         available_storage = \"a\"\ncluster_name_resource = \"r\"\nnodes = []\n";
 
     #[test]
-    fn metrics_are_served_on_this_machine_unless_told_otherwise() {
+    fn web_listen_defaults_to_loopback() {
         let read =
             |line: &str| toml::from_str::<Settings>(&format!("{line}\n{TEXT}")).map_err(|error| error.to_string());
         let served = |line: &str| read(line).map(|settings| settings.web_address().map(|address| address.to_string()));
         assert_eq!(served(""), Ok(Some("127.0.0.1:3345".into())));
         assert_eq!(served("web_listen = \"0.0.0.0:9100\""), Ok(Some("0.0.0.0:9100".into())));
         assert_eq!(served("web_listen = \"\""), Ok(None));
-        assert!(served("web_listen = \"9100\"").is_err_and(|why| why.contains("127.0.0.1:3345")));
+        assert!(served("web_listen = \"9100\"").is_err_and(|reason| reason.contains("127.0.0.1:3345")));
         for line in ["", "web_listen = \"\"", "web_listen = \"[::1]:9100\""] {
             let settings = read(line).expect("settings");
             assert_eq!(toml::from_str(&settings.to_toml()), Ok(settings.clone()));
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn settings_are_the_same_however_they_were_saved() {
+    fn settings_load_with_bom_crlf_or_utf16() {
         let dir = tempfile::tempdir().expect("a folder");
         let file = dir.path().join("node.toml");
         let text = TEXT;
@@ -207,6 +207,6 @@ mod tests {
         let utf_16 = windows.encode_utf16().flat_map(u16::to_le_bytes);
         assert_eq!(load(&b"\xFF\xFE".iter().copied().chain(utf_16).collect::<Vec<u8>>()), Ok(plain));
         let latin = text.chars().map(|c| c as u8).collect::<Vec<u8>>();
-        assert!(load(&latin).is_err_and(|why| why.contains("line 4") && why.contains("save it as UTF-8")));
+        assert!(load(&latin).is_err_and(|reason| reason.contains("line 4") && reason.contains("save it as UTF-8")));
     }
 }

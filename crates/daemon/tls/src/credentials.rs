@@ -18,9 +18,9 @@ use rustls::{
 use std::sync::{Arc, LazyLock};
 
 /// What stands before the 32 bytes of an Ed25519 key: of a private one in PKCS #8, and of a public one (RFC 8410 7 and 4).
-const PRIVATE: [u8; 16] = [0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20];
-const PUBLIC: [u8; 12] = [0x30, 0x2a, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 3, 0x21, 0];
-const HTTP_2: &[u8] = b"h2";
+const PRIVATE_KEY_PREFIX: [u8; 16] = [0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20];
+const PUBLIC_KEY_PREFIX: [u8; 12] = [0x30, 0x2a, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 3, 0x21, 0];
+const ALPN_HTTP2: &[u8] = b"h2";
 
 /// A certificate and the key to it.
 pub struct Credentials {
@@ -32,7 +32,7 @@ pub struct Credentials {
 impl Credentials {
     /// `seed` is the Ed25519 key; `name` is for users who look at the certificate with other tools.
     pub fn new(seed: &[u8; 32], name: &str) -> Credentials {
-        let key = PrivatePkcs8KeyDer::from([&PRIVATE[..], seed].concat());
+        let key = PrivatePkcs8KeyDer::from([&PRIVATE_KEY_PREFIX[..], seed].concat());
         let pair = KeyPair::from_pkcs8_der_and_sign_algo(&key, &PKCS_ED25519).expect("any 32 bytes are a key");
         let mut params = CertificateParams::default();
         params.distinguished_name = DistinguishedName::new();
@@ -50,9 +50,9 @@ impl Credentials {
     /// Takes every certificate whose key the caller has: what it may do is decided with each call.
     pub fn server(&self) -> Arc<ServerConfig> {
         let config = ServerConfig::builder_with_provider(provider()).with_protocol_versions(&[&TLS13]);
-        let config = config.expect("ring has TLS 1.3").with_client_cert_verifier(Arc::new(AnyKey));
+        let config = config.expect("ring has TLS 1.3").with_client_cert_verifier(Arc::new(AnyKeyVerifier));
         let mut config = config.with_single_cert(vec![self.certificate.clone()], self.key()).expect("the key fits");
-        config.alpn_protocols = vec![HTTP_2.to_vec()];
+        config.alpn_protocols = vec![ALPN_HTTP2.to_vec()];
         // Each connection proves its key again.
         config.session_storage = Arc::new(NoServerSessionStorage {});
         config.send_tls13_tickets = 0;
@@ -63,10 +63,10 @@ impl Credentials {
     pub(crate) fn client(&self, expected: Option<PublicKey>) -> Arc<ClientConfig> {
         let config = ClientConfig::builder_with_provider(provider()).with_protocol_versions(&[&TLS13]);
         let config = config.expect("ring has TLS 1.3").dangerous();
-        let config = config.with_custom_certificate_verifier(Arc::new(ThisKey(expected)));
+        let config = config.with_custom_certificate_verifier(Arc::new(PinnedKeyVerifier(expected)));
         let mut config =
             config.with_client_auth_cert(vec![self.certificate.clone()], self.key()).expect("the key fits");
-        config.alpn_protocols = vec![HTTP_2.to_vec()];
+        config.alpn_protocols = vec![ALPN_HTTP2.to_vec()];
         config.resumption = Resumption::disabled();
         config.enable_sni = false;
         Arc::new(config)
@@ -87,7 +87,7 @@ fn provider() -> Arc<CryptoProvider> {
 /// The Ed25519 key of a certificate.
 pub(crate) fn key_of(certificate: &CertificateDer<'_>) -> Result<PublicKey, Error> {
     let key = ParsedCertificate::try_from(certificate)?.subject_public_key_info();
-    let key = key.strip_prefix(&PUBLIC[..]).and_then(|key| key.try_into().ok());
+    let key = key.strip_prefix(&PUBLIC_KEY_PREFIX[..]).and_then(|key| key.try_into().ok());
     key.ok_or(Error::InvalidCertificate(CertificateError::BadEncoding))
 }
 
@@ -104,17 +104,17 @@ pub fn key_of_pem(certificate: &[u8]) -> Option<PublicKey> {
 /// An Ed25519 key in PEM (PKCS #8), as `openssl genpkey` does.
 pub fn seed_of_pem(key: &[u8]) -> Option<[u8; 32]> {
     let key = PrivatePkcs8KeyDer::from_pem_slice(key).ok()?;
-    key.secret_pkcs8_der().strip_prefix(&PRIVATE[..])?.try_into().ok()
+    key.secret_pkcs8_der().strip_prefix(&PRIVATE_KEY_PREFIX[..])?.try_into().ok()
 }
 
 /// Whether a handshake failed because the peer is not the node that was meant.
-pub fn says_another(error: &std::io::Error) -> bool {
+pub fn is_key_mismatch(error: &std::io::Error) -> bool {
     let error = error.get_ref().and_then(|error| error.downcast_ref::<Error>());
     matches!(error, Some(Error::General(_)))
 }
 
 /// What both sides ask of a signature: that the other one has the private key, in TLS 1.3.
-macro_rules! only_by_the_key {
+macro_rules! signature_checks {
     () => {
         fn verify_tls12_signature(
             &self,
@@ -142,9 +142,9 @@ macro_rules! only_by_the_key {
 }
 
 #[derive(Debug)]
-struct AnyKey;
+struct AnyKeyVerifier;
 
-impl ClientCertVerifier for AnyKey {
+impl ClientCertVerifier for AnyKeyVerifier {
     fn root_hint_subjects(&self) -> &[Name] {
         &[]
     }
@@ -158,13 +158,13 @@ impl ClientCertVerifier for AnyKey {
         key_of(end_entity).map(|_| ClientCertVerified::assertion())
     }
 
-    only_by_the_key!();
+    signature_checks!();
 }
 
 #[derive(Debug)]
-struct ThisKey(Option<PublicKey>);
+struct PinnedKeyVerifier(Option<PublicKey>);
 
-impl ServerCertVerifier for ThisKey {
+impl ServerCertVerifier for PinnedKeyVerifier {
     fn verify_server_cert(
         &self,
         end_entity: &CertificateDer<'_>,
@@ -173,14 +173,14 @@ impl ServerCertVerifier for ThisKey {
         _: &[u8],
         _: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        let shown = key_of(end_entity)?;
+        let presented = key_of(end_entity)?;
         match self.0 {
-            Some(expected) if expected != shown => {
+            Some(expected) if expected != presented => {
                 Err(Error::General("it has another key than is known of that node".into()))
             }
             _ => Ok(ServerCertVerified::assertion()),
         }
     }
 
-    only_by_the_key!();
+    signature_checks!();
 }

@@ -15,9 +15,9 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream, client};
 use tonic::transport::server::Connected;
 
 /// First byte of a TLS record that opens a connection (RFC 8446 5.1). HTTP/2 in the clear begins with a `P`.
-const HANDSHAKE: u8 = 22;
+const HANDSHAKE_RECORD: u8 = 22;
 /// TLS wants a name, and no certificate here has one that counts.
-const NAME: &str = "node.quorate.invalid";
+const SERVER_NAME: &str = "node.quorate.invalid";
 /// rustls asks for 4 KiB at a time, which would be five system calls for each full record.
 const READ_BYTES: usize = 64 * 1024;
 
@@ -28,7 +28,7 @@ pub enum MaybeTls {
 
 /// How to connect to the other side.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Way {
+pub enum TlsMode {
     Clear,
     /// With the key that it is to have. `None`: it is not known yet.
     Encrypted(Option<PublicKey>),
@@ -36,14 +36,14 @@ pub enum Way {
 
 /// What is known of the other side.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Shown {
+pub struct TlsPeerInfo {
     /// That it has proved; `None` in the clear.
     pub key: Option<PublicKey>,
     pub from: Option<IpAddr>,
 }
 
-pub async fn open(stream: TcpStream, way: Way, credentials: &Credentials) -> Result<MaybeTls> {
-    let Way::Encrypted(expected) = way else { return Ok(MaybeTls::Clear(stream)) };
+pub async fn open(stream: TcpStream, mode: TlsMode, credentials: &Credentials) -> Result<MaybeTls> {
+    let TlsMode::Encrypted(expected) = mode else { return Ok(MaybeTls::Clear(stream)) };
     let stream = connect(BufReader::with_capacity(READ_BYTES, stream), expected, credentials).await?;
     Ok(MaybeTls::Encrypted(Box::new(stream.into())))
 }
@@ -54,7 +54,7 @@ pub async fn connect<S: AsyncRead + AsyncWrite + Unpin>(
     expected: Option<PublicKey>,
     credentials: &Credentials,
 ) -> Result<client::TlsStream<S>> {
-    let name = ServerName::try_from(NAME).expect("it is a name");
+    let name = ServerName::try_from(SERVER_NAME).expect("it is a name");
     TlsConnector::from(credentials.client(expected)).connect(name, stream).await
 }
 
@@ -62,7 +62,7 @@ pub async fn connect<S: AsyncRead + AsyncWrite + Unpin>(
 pub async fn accept(stream: TcpStream, config: Arc<ServerConfig>) -> Result<MaybeTls> {
     let mut first = [0];
     stream.peek(&mut first).await?;
-    if first != [HANDSHAKE] {
+    if first != [HANDSHAKE_RECORD] {
         return Ok(MaybeTls::Clear(stream));
     }
     let stream = TlsAcceptor::from(config).accept(BufReader::with_capacity(READ_BYTES, stream)).await?;
@@ -70,7 +70,7 @@ pub async fn accept(stream: TcpStream, config: Arc<ServerConfig>) -> Result<Mayb
 }
 
 impl MaybeTls {
-    fn shown(&self) -> Option<PublicKey> {
+    fn peer_key(&self) -> Option<PublicKey> {
         let MaybeTls::Encrypted(stream) = self else { return None };
         let certificates = stream.get_ref().1.peer_certificates()?;
         certificates.first().and_then(|certificate| key_of(certificate).ok())
@@ -78,14 +78,14 @@ impl MaybeTls {
 }
 
 impl Connected for MaybeTls {
-    type ConnectInfo = Shown;
+    type ConnectInfo = TlsPeerInfo;
 
-    fn connect_info(&self) -> Shown {
+    fn connect_info(&self) -> TlsPeerInfo {
         let tcp = match self {
             MaybeTls::Clear(stream) => stream,
             MaybeTls::Encrypted(stream) => stream.get_ref().0.get_ref(),
         };
-        Shown { key: self.shown(), from: tcp.peer_addr().ok().map(|address| address.ip()) }
+        TlsPeerInfo { key: self.peer_key(), from: tcp.peer_addr().ok().map(|address| address.ip()) }
     }
 }
 

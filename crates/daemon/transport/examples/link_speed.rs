@@ -17,12 +17,12 @@ use transport::{Keyring, LinkEvent, Links, LinksConfig, PeerHandler, PeerService
 const DEADLINE: Duration = Duration::from_secs(5);
 const CLUSTER: Guid = Guid([1; 16]);
 
-struct Nobody {
+struct ChannelHandler {
     messages: mpsc::UnboundedSender<Message>,
 }
 
 #[tonic::async_trait]
-impl PeerHandler for Nobody {
+impl PeerHandler for ChannelHandler {
     fn deliver(&self, message: Message) {
         self.messages.send(message).expect("there is a receiver");
     }
@@ -49,7 +49,7 @@ async fn node(me: u32) -> (String, mpsc::UnboundedReceiver<Message>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
     let address = listener.local_addr().expect("bound").to_string();
     let (sender, messages) = mpsc::unbounded_channel();
-    let service = PeerService::new(voter(me), CLUSTER, trust(me), Arc::new(Nobody { messages: sender }));
+    let service = PeerService::new(voter(me), CLUSTER, trust(me), Arc::new(ChannelHandler { messages: sender }));
     tokio::spawn(serve(listener, service, std::future::pending()));
     (address, messages)
 }
@@ -91,10 +91,10 @@ async fn main() {
     });
     let mut times = Vec::with_capacity(ROUNDS);
     for _ in 0..ROUNDS {
-        let begin = Instant::now();
+        let started_at = Instant::now();
         to_second.send(message(1, 2));
         tokio::time::timeout(DEADLINE, at_first.recv()).await.expect("no loss");
-        times.push(begin.elapsed() / 2);
+        times.push(started_at.elapsed() / 2);
     }
     times.sort();
     println!("one way, 256 bytes: median {:?}, 99 % {:?}", times[ROUNDS / 2], times[ROUNDS * 99 / 100]);
@@ -102,7 +102,7 @@ async fn main() {
     let (mut at_second, _to_first) = echo.await.expect("no panic");
     const MESSAGES: usize = 100_000;
     const WINDOW: usize = 4_000;
-    let begin = Instant::now();
+    let started_at = Instant::now();
     let mut sent = 0;
     for received in 0..MESSAGES {
         while sent < MESSAGES && sent < received + WINDOW {
@@ -111,6 +111,6 @@ async fn main() {
         }
         tokio::time::timeout(DEADLINE, at_second.recv()).await.expect("no loss");
     }
-    let seconds = begin.elapsed().as_secs_f64();
+    let seconds = started_at.elapsed().as_secs_f64();
     println!("throughput, 256 bytes: {:.0} messages/s", MESSAGES as f64 / seconds);
 }

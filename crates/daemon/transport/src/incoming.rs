@@ -1,6 +1,6 @@
 //! Connections that other machines make: taken in when they say something, and not more of them than one machine needs.
 
-use crate::places::{Placed, Places};
+use crate::connection_limits::{ConnectionLimiter, LimitedStream};
 use std::io::Result;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -11,60 +11,60 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 
 /// A client speaks first, and at once.
-pub const SILENCE_LIMIT: Duration = Duration::from_secs(10);
+pub const FIRST_BYTE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Connections that the server has not taken yet.
-const WAITING: usize = 16;
+const ACCEPT_QUEUE_LEN: usize = 16;
 /// When the system has no place for another connection.
-const ACCEPT_AGAIN: Duration = Duration::from_millis(100);
+const ACCEPT_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// A cluster of 64 nodes with all links, snapshots and programs is far below; on one machine `quorate dev` has all of them on one address.
-const PLACES: usize = 4_096;
-const PLACES_FOR_ONE: usize = 1_024;
+const CONNECTIONS_MAX: usize = 4_096;
+const CONNECTIONS_PER_ADDRESS_MAX: usize = 1_024;
 
-pub type Incoming<S> = ReceiverStream<Result<Placed<S, IpAddr>>>;
+pub type Incoming<S> = ReceiverStream<Result<LimitedStream<S, IpAddr>>>;
 
 /// Ends, and closes the listener, when the stream is dropped. To be called on a tokio runtime.
 pub fn incoming(listener: TcpListener) -> Incoming<TcpStream> {
-    incoming_within(listener, SILENCE_LIMIT, async |stream| Ok(stream))
+    incoming_with_timeout(listener, FIRST_BYTE_TIMEOUT, async |stream| Ok(stream))
 }
 
 /// Those of other nodes, in TLS or, from a node that joins or is of the first release, in the clear.
 pub(crate) fn incoming_peers(listener: TcpListener, config: Arc<ServerConfig>) -> Incoming<MaybeTls> {
-    incoming_within(listener, SILENCE_LIMIT, move |stream| accept(stream, config.clone()))
+    incoming_with_timeout(listener, FIRST_BYTE_TIMEOUT, move |stream| accept(stream, config.clone()))
 }
 
 /// `open` is the rest of what has to be done before the server has the connection, all in the time of the silence.
-fn incoming_within<S: Send + 'static, F: Future<Output = Result<S>> + Send>(
+fn incoming_with_timeout<S: Send + 'static, F: Future<Output = Result<S>> + Send>(
     listener: TcpListener,
-    silence: Duration,
+    setup_timeout: Duration,
     open: impl Fn(TcpStream) -> F + Clone + Send + Sync + 'static,
 ) -> Incoming<S> {
-    let (taken, connections) = mpsc::channel(WAITING);
-    let places = Places::new(PLACES, PLACES_FOR_ONE);
+    let (sender, connections) = mpsc::channel(ACCEPT_QUEUE_LEN);
+    let limiter = ConnectionLimiter::new(CONNECTIONS_MAX, CONNECTIONS_PER_ADDRESS_MAX);
     tokio::spawn(async move {
         loop {
             let accepted = tokio::select! {
                 accepted = listener.accept() => accepted,
-                () = taken.closed() => return,
+                () = sender.closed() => return,
             };
             let (stream, from) = match accepted {
                 Ok(accepted) => accepted,
                 Err(error) => {
                     tracing::warn!("a connection cannot be taken in: {error}");
-                    tokio::time::sleep(ACCEPT_AGAIN).await;
+                    tokio::time::sleep(ACCEPT_RETRY_INTERVAL).await;
                     continue;
                 }
             };
-            let Some(place) = places.take(from.ip()) else { continue };
-            let (taken, open) = (taken.clone(), open.clone());
+            let Some(permit) = limiter.try_acquire(from.ip()) else { continue };
+            let (sender, open) = (sender.clone(), open.clone());
             tokio::spawn(async move {
                 let opened = async {
-                    let speaks = stream.peek(&mut [0]).await? == 1;
+                    let has_data = stream.peek(&mut [0]).await? == 1;
                     stream.set_nodelay(true)?;
-                    if speaks { open(stream).await.map(Some) } else { Ok(None) }
+                    if has_data { open(stream).await.map(Some) } else { Ok(None) }
                 };
-                match tokio::time::timeout(silence, opened).await {
+                match tokio::time::timeout(setup_timeout, opened).await {
                     // A server that has ended does not take it.
-                    Ok(Ok(Some(stream))) => drop(taken.send(Ok(Placed { stream, place })).await),
+                    Ok(Ok(Some(stream))) => drop(sender.send(Ok(LimitedStream { stream, permit })).await),
                     Ok(Err(error)) => tracing::debug!(%from, %error, "a connection was not taken in"),
                     Ok(Ok(None)) | Err(_) => {}
                 }
@@ -81,17 +81,17 @@ mod tests {
     use tokio_stream::StreamExt;
 
     #[tokio::test]
-    async fn who_says_nothing_is_closed_and_keeps_nobody_waiting() {
+    async fn silent_connection_is_closed_without_blocking_others() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = listener.local_addr().expect("bound");
-        let mut incoming = incoming_within(listener, Duration::from_millis(200), async |stream| Ok(stream));
+        let mut incoming = incoming_with_timeout(listener, Duration::from_millis(200), async |stream| Ok(stream));
         let mut silent = TcpStream::connect(address).await.expect("it listens");
-        let mut speaking = TcpStream::connect(address).await.expect("it listens");
-        speaking.write_all(b"hello").await.expect("open");
-        let mut taken = incoming.next().await.expect("it goes on").expect("taken in");
-        let mut said = [0; 5];
-        taken.read_exact(&mut said).await.expect("nothing is lost");
-        assert_eq!(&said, b"hello");
+        let mut active = TcpStream::connect(address).await.expect("it listens");
+        active.write_all(b"hello").await.expect("open");
+        let mut accepted = incoming.next().await.expect("it goes on").expect("taken in");
+        let mut received = [0; 5];
+        accepted.read_exact(&mut received).await.expect("nothing is lost");
+        assert_eq!(&received, b"hello");
         assert_eq!(silent.read(&mut [0]).await.expect("closed in order"), 0);
         drop(incoming);
         while TcpListener::bind(address).await.is_err() {

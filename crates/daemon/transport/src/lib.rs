@@ -10,22 +10,22 @@
 //!
 //! Start reading at [`links`] (sending), then [`service`] (receiving) and [`trust`] (which callers it believes).
 
+mod connection_limits;
 mod identity;
 mod incoming;
 mod link;
 pub mod links;
-mod places;
 mod queue;
 mod routes;
-mod segments;
 pub mod service;
 mod snapshot;
+mod tcp_options;
 mod trust;
 
-pub use incoming::{SILENCE_LIMIT, incoming};
+pub use connection_limits::{ConnectionLimiter, ConnectionPermit, LimitedStream};
+pub use incoming::{FIRST_BYTE_TIMEOUT, incoming};
 pub use links::{Addresses, LinkEvent, Links, LinksConfig};
-pub use places::{Place, Placed, Places};
-pub use service::{MachineAnswers, PeerHandler, PeerService, ResourceLog, VolumeAnswers, serve, serve_with};
+pub use service::{MachineResponses, PeerHandler, PeerService, ResourceLog, VolumeResponses, serve, serve_with};
 pub use trust::{Keyring, Trust};
 
 use std::net::IpAddr;
@@ -36,7 +36,7 @@ use std::time::Duration;
 const KEEPALIVE: Duration = Duration::from_secs(2);
 /// For a connection whose loss is noticed elsewhere: by the link beside it, or by the other end. And for the process at the other end in a large
 /// cluster, where nearly all connections are idle and there are many.
-const KEEPALIVE_SELDOM: Duration = Duration::from_secs(60);
+const KEEPALIVE_SLOW: Duration = Duration::from_secs(60);
 
 /// Largest single message between nodes, in bytes: above what a client may send, so that what was accepted can be
 /// replicated.
@@ -60,7 +60,7 @@ mod tests {
     use super::is_loopback;
 
     #[test]
-    fn loopback_is_told_from_the_rest() {
+    fn loopback_hosts_are_recognized() {
         for host in ["127.0.0.1", "127.3.4.5", "::1", "[::1]", "localhost", "::ffff:127.0.0.1"] {
             assert!(is_loopback(host), "{host}");
         }

@@ -1,8 +1,8 @@
 //! The sending side: links to each peer.
 
 use crate::identity::Identity;
-use crate::link::{Link, News};
-use crate::routes::{Common, Routes};
+use crate::link::{Link, LinkRole};
+use crate::routes::{LinkContext, Routes};
 use crate::snapshot;
 use crate::trust::Trust;
 use model::{Guid, NodeId, Request, Requester, VoterId};
@@ -48,7 +48,7 @@ pub enum LinkEvent {
     /// The peer has it in its state that this node was evicted.
     Evicted { by: NodeId },
     /// The peer says that the cluster knows this node by another key.
-    Disowned { by: NodeId },
+    KeyRejected { by: NodeId },
     /// The peer, which has proved its key, goes on without this node since quorum was forced.
     LeftBehind { by: NodeId },
     /// The machine at the peer's address is in another cluster, whose quorum was forced out of these.
@@ -59,8 +59,8 @@ pub enum LinkEvent {
 
 /// Links to all peers. Sending never blocks; dropping this closes them all.
 pub struct Links {
-    common: Common,
-    patience: watch::Sender<Option<Duration>>,
+    context: LinkContext,
+    ack_timeout: watch::Sender<Option<Duration>>,
     peers: RwLock<BTreeMap<NodeId, Routes>>,
     /// Where every node is, also those without a link.
     addresses: RwLock<Addresses>,
@@ -71,37 +71,44 @@ impl Links {
     pub fn new(config: LinksConfig) -> (Links, mpsc::UnboundedReceiver<LinkEvent>) {
         let (events, receiver) = mpsc::unbounded_channel();
         let identity = Identity { me: config.me, cluster_instance: config.cluster_instance };
-        let (patience, followed) = watch::channel(None);
-        let common = Common { identity, trust: config.trust, events, patience: followed, runtime: Handle::current() };
-        let links = Links { common, patience, peers: RwLock::default(), addresses: RwLock::default() };
+        let (ack_timeout, ack_timeout_receiver) = watch::channel(None);
+        let context = LinkContext {
+            identity,
+            trust: config.trust,
+            events,
+            ack_timeout: ack_timeout_receiver,
+            runtime: Handle::current(),
+        };
+        let links = Links { context, ack_timeout, peers: RwLock::default(), addresses: RwLock::default() };
         links.set_peers(config.peers.clone(), &config.peers);
         (links, receiver)
     }
 
     /// Makes these the peers: links to others are closed, links to those whose address is unchanged stay as they are. `all`: who can be asked
     /// something at times, too.
-    pub fn set_peers(&self, mut wanted: Addresses, all: &Addresses) {
+    pub fn set_peers(&self, mut desired: Addresses, all: &Addresses) {
         self.addresses.write().unwrap_or_else(PoisonError::into_inner).clone_from(all);
-        wanted.retain(|node, addresses| *node != self.common.identity.me.node && !addresses.is_empty());
+        desired.retain(|node, addresses| *node != self.context.identity.me.node && !addresses.is_empty());
         let mut peers = self.peers.write().unwrap_or_else(PoisonError::into_inner);
-        peers.retain(|node, _| wanted.contains_key(node));
-        for (node, addresses) in wanted {
+        peers.retain(|node, _| desired.contains_key(node));
+        for (node, addresses) in desired {
             match peers.entry(node) {
-                Entry::Occupied(known) => known.into_mut().set(&addresses, &self.common),
-                Entry::Vacant(new) => drop(new.insert(Routes::new(node, &addresses, &self.common))),
+                Entry::Occupied(known) => known.into_mut().set(&addresses, &self.context),
+                Entry::Vacant(new) => drop(new.insert(Routes::new(node, &addresses, &self.context))),
             }
         }
     }
 
     /// How long a connection may be without an answer before the way over another network is taken. `None`: there is no other.
-    pub fn set_patience(&self, patience: Option<Duration>) {
-        self.patience.send_if_modified(|known| std::mem::replace(known, patience) != patience);
+    pub fn set_ack_timeout(&self, ack_timeout: Option<Duration>) {
+        self.ack_timeout.send_if_modified(|known| std::mem::replace(known, ack_timeout) != ack_timeout);
     }
 
     /// Addresses of nodes that do not answer, although the node does elsewhere.
-    pub fn broken(&self) -> BTreeMap<NodeId, Vec<String>> {
+    pub fn unreachable_addresses(&self) -> BTreeMap<NodeId, Vec<String>> {
         let peers = self.peers.read().unwrap_or_else(PoisonError::into_inner);
-        let broken = peers.iter().map(|(node, routes)| (*node, routes.broken().map(str::to_owned).collect()));
+        let broken =
+            peers.iter().map(|(node, routes)| (*node, routes.unreachable_addresses().map(str::to_owned).collect()));
         broken.filter(|(_, addresses): &(_, Vec<String>)| !addresses.is_empty()).collect()
     }
 
@@ -124,8 +131,8 @@ impl Links {
         if slot.as_ref().is_some_and(|task| !task.is_finished()) {
             return self.snapshot_failed(to);
         }
-        let (link, events) = (routes.connections()[1].clone(), self.common.events.clone());
-        *slot = Some(self.common.runtime.spawn(async move {
+        let (link, events) = (routes.connections()[1].clone(), self.context.events.clone());
+        *slot = Some(self.context.runtime.spawn(async move {
             let delivered = match snapshot::send(&link, message).await {
                 Ok(()) => true,
                 Err(status) => {
@@ -138,7 +145,7 @@ impl Links {
     }
 
     fn snapshot_failed(&self, to: VoterId) {
-        let _ = self.common.events.send(LinkEvent::SnapshotSent { to, delivered: false });
+        let _ = self.context.events.send(LinkEvent::SnapshotSent { to, delivered: false });
     }
 
     pub fn is_up(&self, node: NodeId) -> bool {
@@ -150,132 +157,137 @@ impl Links {
     /// within `timeout`, or an answer that makes no sense.
     pub async fn forward(&self, to: NodeId, request: &Request, command: &LogCommand, timeout: Duration) -> Forwarded {
         let (account, machine) = Requester::parts(request.requester.as_ref());
-        let request = self.common.identity.sign(ForwardRequest {
+        let request = self.context.identity.request(ForwardRequest {
             request_id: request_id_to_wire(request.id),
             command: Some(command_to_wire(command)),
             reason: reason_to_wire(request.reason.as_ref()),
-            asked_ms_ago: request.asked_ms_ago,
+            asked_ms_ago: request.age_ms,
             account,
             machine,
         });
-        self.ask(to, timeout, |mut client| async move { client.forward(request).await }).await
+        self.call_peer(to, timeout, |mut client| async move { client.forward(request).await }).await
     }
 
     /// Asks the leader to hand over to another node.
     pub async fn transfer_leadership(&self, leader: NodeId, to: NodeId, timeout: Duration) -> Forwarded {
-        let request = self.common.identity.sign(HandOverRequest { node: to.0 });
-        self.ask(leader, timeout, |mut client| async move { client.hand_over(request).await }).await
+        let request = self.context.identity.request(HandOverRequest { node: to.0 });
+        self.call_peer(leader, timeout, |mut client| async move { client.hand_over(request).await }).await
     }
 
     /// What a resource has printed on another node.
     pub async fn resource_log(
         &self,
         node: NodeId,
-        asked: ResourceLogRequest,
+        request: ResourceLogRequest,
     ) -> Result<Streaming<ResourceLogLine>, Status> {
-        let mut client = self.client_of_any(node).await?;
-        client.resource_log(self.common.identity.sign(asked)).await.map(Response::into_inner)
+        let mut client = self.client_or_connect(node).await?;
+        client.resource_log(self.context.identity.request(request)).await.map(Response::into_inner)
     }
 
     /// Whether another node finds the record of a witness.
-    pub async fn find_witness(&self, node: NodeId, asked: FindWitnessRequest) -> Result<FindWitnessReply, Status> {
-        let mut client = self.client_of_any(node).await?;
-        client.find_witness(self.common.identity.sign(asked)).await.map(Response::into_inner)
+    pub async fn find_witness(&self, node: NodeId, request: FindWitnessRequest) -> Result<FindWitnessReply, Status> {
+        let mut client = self.client_or_connect(node).await?;
+        client.find_witness(self.context.identity.request(request)).await.map(Response::into_inner)
     }
 
     /// The disks that another node sees.
     pub async fn disks(&self, node: NodeId) -> Result<DisksReply, Status> {
-        let mut client = self.client_of_any(node).await?;
-        client.disks(self.common.identity.sign(DisksRequest {})).await.map(Response::into_inner)
+        let mut client = self.client_or_connect(node).await?;
+        client.disks(self.context.identity.request(DisksRequest {})).await.map(Response::into_inner)
     }
 
     /// The shared volumes as another node has them.
     pub async fn volumes(&self, node: NodeId) -> Result<VolumesReply, Status> {
-        let mut client = self.client_of_any(node).await?;
-        client.volumes(self.common.identity.sign(VolumesRequest {})).await.map(Response::into_inner)
+        let mut client = self.client_or_connect(node).await?;
+        client.volumes(self.context.identity.request(VolumesRequest {})).await.map(Response::into_inner)
     }
 
     /// A control code for the library of a resource that another node owns, or for that of a type.
     pub async fn control_resource(
         &self,
         node: NodeId,
-        asked: ControlResourceRequest,
+        request: ControlResourceRequest,
     ) -> Result<ControlResourceReply, Status> {
-        let mut client = self.client_of_any(node).await?;
-        client.control_resource(self.common.identity.sign(asked)).await.map(Response::into_inner)
+        let mut client = self.client_or_connect(node).await?;
+        client.control_resource(self.context.identity.request(request)).await.map(Response::into_inner)
     }
 
     /// What the machine of another node offers to it.
-    pub async fn validate(&self, node: NodeId, asked: ValidateRequest) -> Result<ValidateReply, Status> {
-        let mut client = self.client_of_any(node).await?;
-        client.validate(self.common.identity.sign(asked)).await.map(Response::into_inner)
+    pub async fn validate(&self, node: NodeId, request: ValidateRequest) -> Result<ValidateReply, Status> {
+        let mut client = self.client_or_connect(node).await?;
+        client.validate(self.context.identity.request(request)).await.map(Response::into_inner)
     }
 
     /// Has another node take what this one says to the server of a shared volume, on a connection of its own.
-    pub async fn carry_volume(
+    pub async fn tunnel_volume(
         &self,
         node: NodeId,
         frames: impl Stream<Item = VolumeFrame> + Send + 'static,
     ) -> Result<Streaming<VolumeFrame>, Status> {
-        let mut client = self.client_of_its_own(node).await?;
-        client.carry_volume(self.common.identity.sign(frames)).await.map(Response::into_inner)
+        let mut client = self.dedicated_client(node).await?;
+        client.carry_volume(self.context.identity.request(frames)).await.map(Response::into_inner)
     }
 
     /// Brings the memory of a virtual machine to another node, on a connection of its own.
-    pub async fn carry_machine(
+    pub async fn tunnel_machine(
         &self,
         node: NodeId,
         frames: impl Stream<Item = MachineFrame> + Send + 'static,
     ) -> Result<Streaming<MachineFrame>, Status> {
-        let mut client = self.client_of_its_own(node).await?;
-        client.carry_machine(self.common.identity.sign(frames)).await.map(Response::into_inner)
+        let mut client = self.dedicated_client(node).await?;
+        client.carry_machine(self.context.identity.request(frames)).await.map(Response::into_inner)
     }
 
     /// Of a node without a link on a connection for this one question.
-    async fn client_of_any(&self, node: NodeId) -> Result<PeerClient<Channel>, Status> {
+    async fn client_or_connect(&self, node: NodeId) -> Result<PeerClient<Channel>, Status> {
         match self.client(node) {
             Some((client, _)) => Ok(client),
-            None => self.client_of_its_own(node).await,
+            None => self.dedicated_client(node).await,
         }
     }
 
-    async fn client_of_its_own(&self, node: NodeId) -> Result<PeerClient<Channel>, Status> {
+    async fn dedicated_client(&self, node: NodeId) -> Result<PeerClient<Channel>, Status> {
         let addresses = self.addresses.read().unwrap_or_else(PoisonError::into_inner).get(&node).cloned();
-        let mut last = Status::unavailable("it is not connected");
+        let mut last_error = Status::unavailable("it is not connected");
         for address in addresses.unwrap_or_default() {
-            match Link::new(node, address, News::Alone, &self.common).separate_client().await {
+            match Link::new(node, address, LinkRole::Standalone, &self.context).dedicated_client().await {
                 Ok(client) => return Ok(client),
-                Err(status) => last = status,
+                Err(status) => last_error = status,
             }
         }
-        Err(last)
+        Err(last_error)
     }
 
     /// With what changes when the way there is lost.
     fn client(&self, node: NodeId) -> Option<(PeerClient<Channel>, watch::Receiver<()>)> {
         let peers = self.peers.read().unwrap_or_else(PoisonError::into_inner);
         let connections = peers.get(&node)?.connections();
-        let losses = connections[1].losses();
-        Some((connections.into_iter().find_map(|link| link.client())?, losses))
+        let disconnects = connections[1].disconnects();
+        Some((connections.into_iter().find_map(|link| link.client())?, disconnects))
     }
 
     /// Whether every peer has been called, and has answered or was tried at each of its addresses.
-    pub fn have_called(&self) -> bool {
+    pub fn have_attempted_all(&self) -> bool {
         let peers = self.peers.read().unwrap_or_else(PoisonError::into_inner);
-        peers.values().all(Routes::has_called)
+        peers.values().all(Routes::has_attempted)
     }
 
-    async fn ask<F>(&self, to: NodeId, timeout: Duration, call: impl FnOnce(PeerClient<Channel>) -> F) -> Forwarded
+    async fn call_peer<F>(
+        &self,
+        to: NodeId,
+        timeout: Duration,
+        call: impl FnOnce(PeerClient<Channel>) -> F,
+    ) -> Forwarded
     where
         F: Future<Output = Result<Response<ForwardReply>, Status>>,
     {
-        let Some((client, mut losses)) = self.client(to) else { return Forwarded::Retry };
-        let answered = tokio::select! {
-            answered = tokio::time::timeout(timeout, call(client)) => answered,
+        let Some((client, mut disconnects)) = self.client(to) else { return Forwarded::Retry };
+        let result = tokio::select! {
+            result = tokio::time::timeout(timeout, call(client)) => result,
             // An answer that is on its way there may never come.
-            _ = losses.changed() => return Forwarded::Retry,
+            _ = disconnects.changed() => return Forwarded::Retry,
         };
-        match answered {
+        match result {
             Ok(Ok(reply)) => forwarded_from_wire(reply.into_inner()).unwrap_or(Forwarded::Retry),
             Ok(Err(status)) => {
                 tracing::debug!(node = %to, "not done by the peer: {}", status.message());

@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_oldest_go_first_when_there_are_too_many() {
+    async fn overflow_drops_the_oldest_messages() {
         let queue = Arc::new(Queue::default());
         let mut outgoing = queue.connect();
         let last = MESSAGES_MAX as u64 + 10;
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_unreachable_peer_has_the_newest_few_kept() {
+    async fn disconnected_queue_keeps_only_the_newest_messages() {
         let queue = Arc::new(Queue::default());
         (1..=1000).for_each(|index| queue.push(message(index)));
         let mut outgoing = queue.connect();
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_new_connection_ends_the_stream_of_the_old_one() {
+    async fn new_connection_ends_the_old_stream() {
         let queue = Arc::new(Queue::default());
         let mut old = queue.connect();
         let waiting = tokio::spawn(async move { old.next().await });

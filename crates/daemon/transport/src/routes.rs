@@ -4,7 +4,7 @@
 //! twice. What may be large goes over the best one that works, and so do the answers to that, which would wait for it anyway.
 
 use crate::identity::Identity;
-use crate::link::{Link, News};
+use crate::link::{Link, LinkRole};
 use crate::links::LinkEvent;
 use crate::trust::Trust;
 use model::NodeId;
@@ -18,12 +18,12 @@ use tokio::task::JoinHandle;
 
 /// What every link needs.
 #[derive(Clone)]
-pub(crate) struct Common {
+pub(crate) struct LinkContext {
     pub(crate) identity: Identity,
     pub(crate) trust: Arc<Trust>,
     pub(crate) events: mpsc::UnboundedSender<LinkEvent>,
     /// How long a connection may be without an answer while there are others. `None`: as long as [`crate::KEEPALIVE`] says.
-    pub(crate) patience: watch::Receiver<Option<Duration>>,
+    pub(crate) ack_timeout: watch::Receiver<Option<Duration>>,
     /// Runs the links, whatever thread it is that sends.
     pub(crate) runtime: Handle,
 }
@@ -47,7 +47,7 @@ impl Drop for Route {
 pub(crate) struct Routes {
     /// Best first; never empty.
     routes: Vec<Route>,
-    reach: Arc<Reach>,
+    reachability: Arc<Reachability>,
     /// At most one snapshot is on its way to a peer.
     pub(crate) snapshot: RwLock<Option<JoinHandle<()>>>,
 }
@@ -61,43 +61,43 @@ impl Drop for Routes {
 }
 
 impl Routes {
-    pub(crate) fn new(node: NodeId, addresses: &[String], common: &Common) -> Routes {
-        let reach = Arc::new(Reach { node, up: AtomicUsize::new(0), events: common.events.clone() });
-        let mut routes = Routes { routes: Vec::new(), reach, snapshot: RwLock::new(None) };
-        routes.set(addresses, common);
+    pub(crate) fn new(node: NodeId, addresses: &[String], context: &LinkContext) -> Routes {
+        let reachability = Arc::new(Reachability { node, up: AtomicUsize::new(0), events: context.events.clone() });
+        let mut routes = Routes { routes: Vec::new(), reachability, snapshot: RwLock::new(None) };
+        routes.set(addresses, context);
         routes
     }
 
     /// Links over networks that stay are left as they are.
-    pub(crate) fn set(&mut self, addresses: &[String], common: &Common) {
+    pub(crate) fn set(&mut self, addresses: &[String], context: &LinkContext) {
         let mut before = std::mem::take(&mut self.routes);
         for address in addresses {
             let known = before.iter().position(|route| route.link.address == *address);
-            let route = known.map(|at| before.remove(at)).unwrap_or_else(|| self.open(address, common));
+            let route = known.map(|at| before.remove(at)).unwrap_or_else(|| self.open(address, context));
             self.routes.push(route);
         }
     }
 
-    fn open(&self, address: &str, common: &Common) -> Route {
-        let new = |news| Arc::new(Link::new(self.reach.node, address.to_owned(), news, common));
-        let link = new(News::Tells(self.reach.clone()));
-        let bulk = new(News::Hears(link.losses()));
-        let tasks = [&link, &bulk].map(|link| common.runtime.spawn(link.clone().run()));
+    fn open(&self, address: &str, context: &LinkContext) -> Route {
+        let new = |role| Arc::new(Link::new(self.reachability.node, address.to_owned(), role, context));
+        let link = new(LinkRole::Control(self.reachability.clone()));
+        let bulk = new(LinkRole::Bulk(link.disconnects()));
+        let tasks = [&link, &bulk].map(|link| context.runtime.spawn(link.clone().run()));
         Route { link, bulk, tasks }
     }
 
     /// Never blocks.
     pub(crate) fn send(&self, message: Message) {
-        if message.appends() {
+        if message.is_append() {
             return self.best().bulk.queue.push(message);
         }
-        if message.acknowledges() {
+        if message.is_append_response() {
             return self.best().link.queue.push(message);
         }
         let is_up = |route: &&Route| route.link.is_up();
-        let mut ways = self.routes.iter().filter(is_up);
-        let first = ways.next().unwrap_or_else(|| self.best());
-        ways.for_each(|other| other.link.queue.push(message.clone()));
+        let mut working = self.routes.iter().filter(is_up);
+        let first = working.next().unwrap_or_else(|| self.best());
+        working.for_each(|other| other.link.queue.push(message.clone()));
         first.link.queue.push(message);
     }
 
@@ -112,42 +112,42 @@ impl Routes {
         self.routes.iter().find(works).unwrap_or(&self.routes[0])
     }
 
-    pub(crate) fn has_called(&self) -> bool {
-        self.is_up() || self.routes.iter().all(|route| route.link.has_called())
+    pub(crate) fn has_attempted(&self) -> bool {
+        self.is_up() || self.routes.iter().all(|route| route.link.has_attempted())
     }
 
     pub(crate) fn is_up(&self) -> bool {
-        self.reach.up.load(Ordering::Relaxed) > 0
+        self.reachability.up.load(Ordering::Relaxed) > 0
     }
 
     /// Addresses that do not answer, although the peer does elsewhere.
-    pub(crate) fn broken(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn unreachable_addresses(&self) -> impl Iterator<Item = &str> {
         let is_up = self.is_up();
         self.routes.iter().filter(move |route| is_up && !route.link.is_up()).map(|route| route.link.address.as_str())
     }
 }
 
 /// Over how many links a peer is reached: what happens to one of several is no news of the peer.
-pub(crate) struct Reach {
+pub(crate) struct Reachability {
     node: NodeId,
     up: AtomicUsize,
     events: mpsc::UnboundedSender<LinkEvent>,
 }
 
-impl Reach {
-    pub(crate) fn gained(&self) {
+impl Reachability {
+    pub(crate) fn link_up(&self) {
         if self.up.fetch_add(1, Ordering::Relaxed) == 0 {
-            self.tell(LinkEvent::Up(self.node));
+            self.notify(LinkEvent::Up(self.node));
         }
     }
 
-    pub(crate) fn lost(&self) {
+    pub(crate) fn link_down(&self) {
         if self.up.fetch_sub(1, Ordering::Relaxed) == 1 {
-            self.tell(LinkEvent::Down(self.node));
+            self.notify(LinkEvent::Down(self.node));
         }
     }
 
-    pub(crate) fn tell(&self, event: LinkEvent) {
+    pub(crate) fn notify(&self, event: LinkEvent) {
         // The receiver is gone when the links are dropped.
         let _ = self.events.send(event);
     }

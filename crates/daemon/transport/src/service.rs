@@ -1,9 +1,9 @@
 //! The receiving side: takes messages off the links of the peers and hands them on.
 
-use crate::identity::{Identity, distrusted, evicted, left_behind, pass_of, with_forced_from};
+use crate::identity::{Identity, auth_failure, evicted, left_behind, pass_of, with_forced_from};
 use crate::incoming::incoming_peers;
 use crate::trust::Trust;
-use crate::{CONNECTION_WINDOW_BYTES, FRAME_BYTES, PEER_MESSAGE_BYTES_MAX, STREAM_WINDOW_BYTES, segments, snapshot};
+use crate::{CONNECTION_WINDOW_BYTES, FRAME_BYTES, PEER_MESSAGE_BYTES_MAX, STREAM_WINDOW_BYTES, snapshot, tcp_options};
 use bytes::Bytes;
 use model::{Guid, NodeId, PublicKey, Reason, Requester, VoterId};
 use peer_proto::forward::{Forwarded, forwarded_to_wire};
@@ -24,7 +24,7 @@ use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 use store_proto::command::{LogCommand, command_from_wire};
-use tls::Shown;
+use tls::TlsPeerInfo;
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 use tokio_stream::wrappers::ReceiverStream;
@@ -33,14 +33,14 @@ use tonic::transport::Server;
 use tonic::{Request, Response, Status, Streaming};
 
 /// How long a caller has to come back in another way, when the state no longer accepts the way it came, before it is cut off.
-const COME_BACK: Duration = Duration::from_secs(5);
+const RECONNECT_GRACE: Duration = Duration::from_secs(5);
 
 /// What this node does with what its peers send.
 #[tonic::async_trait]
 pub trait PeerHandler: Send + Sync + 'static {
     /// A node has opened its link to this one, and its messages come after this; or a caller has tried to that says that it is that node.
     /// `is_member`: it is a node of the cluster, or was.
-    fn called(&self, _by: VoterId, _is_member: bool) {}
+    fn on_peer_call(&self, _by: VoterId, _is_member: bool) {}
 
     /// Takes a message addressed to this node; in order per sender, and without waiting, because the next message of that
     /// sender waits for it. The log's own limit of messages in flight bounds how many there are.
@@ -88,12 +88,12 @@ pub trait PeerHandler: Send + Sync + 'static {
     }
 
     /// Carries what a node says to the server of a shared volume, which this one has.
-    async fn carry_volume(&self, _from: NodeId, _frames: Streaming<VolumeFrame>) -> Result<VolumeAnswers, Status> {
+    async fn carry_volume(&self, _from: NodeId, _frames: Streaming<VolumeFrame>) -> Result<VolumeResponses, Status> {
         Err(Status::unavailable("this node serves no shared volume"))
     }
 
     /// Takes the memory of a virtual machine that a node brings here.
-    async fn carry_machine(&self, _from: NodeId, _frames: Streaming<MachineFrame>) -> Result<MachineAnswers, Status> {
+    async fn carry_machine(&self, _from: NodeId, _frames: Streaming<MachineFrame>) -> Result<MachineResponses, Status> {
         Err(Status::unavailable("this node takes no virtual machine"))
     }
 
@@ -107,10 +107,10 @@ pub trait PeerHandler: Send + Sync + 'static {
 pub type ResourceLog = mpsc::Receiver<Result<ResourceLogLine, Status>>;
 
 /// What the server of a shared volume says, as it comes.
-pub type VolumeAnswers = mpsc::Receiver<Result<VolumeFrame, Status>>;
+pub type VolumeResponses = mpsc::Receiver<Result<VolumeFrame, Status>>;
 
 /// What the receiver of a virtual machine says, as it comes.
-pub type MachineAnswers = mpsc::Receiver<Result<MachineFrame, Status>>;
+pub type MachineResponses = mpsc::Receiver<Result<MachineFrame, Status>>;
 
 /// The gRPC service `quorate.peer.v1.Peer`.
 #[derive(Clone)]
@@ -142,25 +142,30 @@ impl PeerService {
             // Only this tells it: it was off when it happened, and no leader sends it the log any more.
             return Err(evicted(self.identity.me));
         }
-        self.trust.check(caller, shown(request)).map_err(|why| distrusted(caller, why))?;
+        self.trust.check(caller, peer_key(request)).map_err(|why| auth_failure(caller, why))?;
         Ok(caller)
     }
 
     /// Tells a caller which nodes this one knows, and ends when the way it came is no longer accepted, or when it is gone.
-    async fn attend(&self, caller: VoterId, shown: Option<PublicKey>, answers: &Answers) -> Result<(), Status> {
-        let (mut keyring, mut said) = (self.trust.watch(), None);
+    async fn send_introductions(
+        &self,
+        caller: VoterId,
+        peer_key: Option<PublicKey>,
+        responses: &IntroductionSender,
+    ) -> Result<(), Status> {
+        let (mut keyring, mut last_sent) = (self.trust.watch(), None);
         loop {
             let known = introductions(&keyring.borrow_and_update().nodes);
-            if said.as_ref() != Some(&known) {
-                if answers.send(Ok(known.clone())).await.is_err() {
+            if last_sent.as_ref() != Some(&known) {
+                if responses.send(Ok(known.clone())).await.is_err() {
                     return Ok(());
                 }
-                said = Some(known);
+                last_sent = Some(known);
             }
-            while self.trust.check(caller, shown).is_err() {
-                match tokio::time::timeout(COME_BACK, keyring.changed()).await {
+            while self.trust.check(caller, peer_key).is_err() {
+                match tokio::time::timeout(RECONNECT_GRACE, keyring.changed()).await {
                     Ok(_) => {}
-                    Err(_) => self.trust.check(caller, shown).map_err(|why| distrusted(caller, why))?,
+                    Err(_) => self.trust.check(caller, peer_key).map_err(|why| auth_failure(caller, why))?,
                 }
             }
             if keyring.changed().await.is_err() {
@@ -185,9 +190,9 @@ impl PeerService {
     async fn receive(
         &self,
         from: VoterId,
-        shown: Option<PublicKey>,
+        peer_key: Option<PublicKey>,
         mut incoming: Streaming<ConsensusMessage>,
-        answers: &Answers,
+        responses: &IntroductionSender,
     ) -> Result<(), Status> {
         let mut closing = self.closing.clone();
         let messages = async {
@@ -200,7 +205,7 @@ impl PeerService {
         };
         tokio::select! {
             result = messages => result,
-            result = self.attend(from, shown, answers) => result,
+            result = self.send_introductions(from, peer_key, responses) => result,
             Ok(_) = closing.wait_for(|closing| *closing) => Err(Status::unavailable("this node is stopping")),
         }
     }
@@ -215,23 +220,23 @@ impl Peer for PeerService {
         request: Request<Streaming<ConsensusMessage>>,
     ) -> Result<Response<Self::ExchangeStream>, Status> {
         let is_member = pass_of(request.metadata()).is_some_and(|pass| self.trust.is_member(&pass));
-        let (from, shown) = match self.caller(&request) {
-            Ok(from) => (from, shown(&request)),
+        let (from, key) = match self.caller(&request) {
+            Ok(from) => (from, peer_key(&request)),
             Err(status) => {
                 // A caller that this node does not know may know better.
                 if let Ok(claimed) = self.identity.check(request.metadata()) {
-                    self.handler.called(claimed, is_member);
+                    self.handler.on_peer_call(claimed, is_member);
                 }
                 return Err(status);
             }
         };
-        self.handler.called(from, is_member || !self.trust.watch().borrow().encrypted);
-        let (answers, stream) = mpsc::channel(1);
+        self.handler.on_peer_call(from, is_member || !self.trust.watch().borrow().encrypted);
+        let (responses, stream) = mpsc::channel(1);
         let service = self.clone();
         tokio::spawn(async move {
-            if let Err(status) = service.receive(from, shown, request.into_inner(), &answers).await {
+            if let Err(status) = service.receive(from, key, request.into_inner(), &responses).await {
                 tracing::debug!(node = %from.node, "incoming link ended: {}", status.message());
-                let _ = answers.send(Err(status)).await;
+                let _ = responses.send(Err(status)).await;
             }
         });
         Ok(Response::new(ReceiverStream::new(stream)))
@@ -251,10 +256,11 @@ impl Peer for PeerService {
     async fn forward(&self, request: Request<ForwardRequest>) -> Result<Response<ForwardReply>, Status> {
         let from = self.caller(&request)?;
         let invalid = |error: proto::DecodeError| Status::invalid_argument(error.to_string());
-        let ForwardRequest { request_id, command, reason, asked_ms_ago, account, machine } = request.into_inner();
+        let ForwardRequest { request_id, command, reason, asked_ms_ago: age_ms, account, machine } =
+            request.into_inner();
         let id = request_id_from_wire(&request_id).map_err(invalid)?;
         let requester = Requester::from_parts(account, machine);
-        let request = model::Request { id, asked_ms_ago, reason: Reason::new(&reason), requester };
+        let request = model::Request { id, age_ms, reason: Reason::new(&reason), requester };
         let command = command.ok_or_else(|| Status::invalid_argument("no command"))?;
         let command = command_from_wire(command).map_err(invalid)?;
         let mut closing = self.closing.clone();
@@ -310,8 +316,8 @@ impl Peer for PeerService {
         request: Request<Streaming<VolumeFrame>>,
     ) -> Result<Response<Self::CarryVolumeStream>, Status> {
         let from = self.caller(&request)?;
-        let answers = self.handler.carry_volume(from.node, request.into_inner()).await?;
-        Ok(Response::new(ReceiverStream::new(answers)))
+        let responses = self.handler.carry_volume(from.node, request.into_inner()).await?;
+        Ok(Response::new(ReceiverStream::new(responses)))
     }
 
     type CarryMachineStream = ReceiverStream<Result<MachineFrame, Status>>;
@@ -321,8 +327,8 @@ impl Peer for PeerService {
         request: Request<Streaming<MachineFrame>>,
     ) -> Result<Response<Self::CarryMachineStream>, Status> {
         let from = self.caller(&request)?;
-        let answers = self.handler.carry_machine(from.node, request.into_inner()).await?;
-        Ok(Response::new(ReceiverStream::new(answers)))
+        let responses = self.handler.carry_machine(from.node, request.into_inner()).await?;
+        Ok(Response::new(ReceiverStream::new(responses)))
     }
 
     async fn hand_over(&self, request: Request<HandOverRequest>) -> Result<Response<ForwardReply>, Status> {
@@ -332,10 +338,10 @@ impl Peer for PeerService {
     }
 }
 
-type Answers = mpsc::Sender<Result<Introductions, Status>>;
+type IntroductionSender = mpsc::Sender<Result<Introductions, Status>>;
 
-fn shown<T>(request: &Request<T>) -> Option<PublicKey> {
-    request.extensions().get::<Shown>().and_then(|shown| shown.key)
+fn peer_key<T>(request: &Request<T>) -> Option<PublicKey> {
+    request.extensions().get::<TlsPeerInfo>().and_then(|peer_key| peer_key.key)
 }
 
 fn introductions(nodes: &BTreeMap<VoterId, Option<PublicKey>>) -> Introductions {
@@ -358,10 +364,10 @@ pub async fn serve(
 pub async fn serve_with(
     listener: TcpListener,
     mut service: PeerService,
-    beside: Routes,
+    extra_services: Routes,
     shutdown: impl Future<Output = ()>,
 ) -> Result<(), tonic::transport::Error> {
-    if let Err(error) = segments::listen(&listener) {
+    if let Err(error) = tcp_options::configure_listener(&listener) {
         tracing::warn!(%error, "packets between nodes may be larger than a path passes on, and lost connections stay open");
     }
     let (close, closing) = watch::channel(false);
@@ -378,7 +384,7 @@ pub async fn serve_with(
         .initial_stream_window_size(STREAM_WINDOW_BYTES)
         .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
         .max_frame_size(FRAME_BYTES)
-        .add_routes(beside.add_service(server))
+        .add_routes(extra_services.add_service(server))
         .serve_with_incoming_shutdown(incoming, shutdown)
         .await
 }

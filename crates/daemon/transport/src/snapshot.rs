@@ -20,15 +20,15 @@ const RESERVE_BYTES_MAX: u64 = 64 * 1024 * 1024;
 pub(crate) async fn send(link: &Link, message: Message) -> Result<(), Status> {
     let (wire, data) = message_to_wire(message);
     let data = data.unwrap_or_default();
-    let head = SnapshotChunk { chunk: Some(Chunk::Message(wire)) };
+    let header = SnapshotChunk { chunk: Some(Chunk::Message(wire)) };
     let chunks = (0..data.len()).step_by(CHUNK_BYTES).map(move |from| {
         let until = data.len().min(from + CHUNK_BYTES);
         SnapshotChunk { chunk: Some(Chunk::Data(data.slice(from..until))) }
     });
-    let request = link.identity.sign(tokio_stream::iter(std::iter::once(head).chain(chunks)));
-    let send = async { link.separate_client().await?.install_snapshot(request).await };
+    let request = link.identity.request(tokio_stream::iter(std::iter::once(header).chain(chunks)));
+    let send = async { link.dedicated_client().await?.install_snapshot(request).await };
     match tokio::time::timeout(SEND_TIMEOUT, send).await {
-        Ok(answer) => answer.map(|_| ()),
+        Ok(response) => response.map(|_| ()),
         Err(_) => Err(Status::deadline_exceeded("the peer takes too long")),
     }
 }
@@ -39,7 +39,7 @@ pub(crate) async fn receive(mut chunks: Streaming<SnapshotChunk>) -> Result<Mess
     let Some(Chunk::Message(wire)) = chunks.message().await?.and_then(|chunk| chunk.chunk) else {
         return Err(Status::invalid_argument("a snapshot begins with its message"));
     };
-    let size = wire.snapshot.as_ref().map_or(0, |head| head.size);
+    let size = wire.snapshot.as_ref().map_or(0, |header| header.size);
     let mut data = BytesMut::with_capacity(size.min(RESERVE_BYTES_MAX) as usize);
     while (data.len() as u64) < size {
         match chunks.message().await?.ok_or_else(incomplete)?.chunk {

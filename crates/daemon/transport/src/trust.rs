@@ -4,7 +4,7 @@
 use model::{NodeId, Pass, PublicKey, VoterId};
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use tls::{Credentials, Way};
+use tls::{Credentials, TlsMode};
 use tokio::sync::watch;
 
 /// What the state says.
@@ -20,10 +20,10 @@ pub struct Keyring {
 
 /// Why a caller is not heard.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Distrust {
-    InTheClear,
-    AnotherKey,
-    Unknown,
+pub(crate) enum PeerAuthError {
+    TlsRequired,
+    KeyMismatch,
+    UnknownNode,
 }
 
 type Introduced = BTreeMap<NodeId, BTreeMap<VoterId, PublicKey>>;
@@ -44,8 +44,8 @@ impl Trust {
 
     /// Takes effect for every link: one that is not as it should be now is replaced.
     pub fn set(&self, keyring: Keyring) {
-        let named = |node: &NodeId| keyring.nodes.keys().any(|voter| voter.node == *node);
-        self.introduced().retain(|by, _| named(by));
+        let is_known = |node: &NodeId| keyring.nodes.keys().any(|voter| voter.node == *node);
+        self.introduced().retain(|by, _| is_known(by));
         self.keyring.send_if_modified(|before| {
             let changed = *before != keyring;
             *before = keyring;
@@ -58,26 +58,32 @@ impl Trust {
     }
 
     /// `encrypted`: whatever the state says.
-    pub(crate) fn way_to(&self, node: NodeId, encrypted: bool) -> Way {
+    pub(crate) fn tls_mode_for(&self, node: NodeId, force_tls: bool) -> TlsMode {
         let keyring = self.keyring.borrow();
         let known = keyring.nodes.iter().rfind(|(voter, _)| voter.node == node);
-        if keyring.encrypted || encrypted { Way::Encrypted(known.and_then(|(_, key)| *key)) } else { Way::Clear }
+        if keyring.encrypted || force_tls {
+            TlsMode::Encrypted(known.and_then(|(_, key)| *key))
+        } else {
+            TlsMode::Clear
+        }
     }
 
     /// Whether `caller` may be the node that it says. `shown`: the key that it has proved; none in the clear.
-    pub(crate) fn check(&self, caller: VoterId, shown: Option<PublicKey>) -> Result<(), Distrust> {
+    pub(crate) fn check(&self, caller: VoterId, peer_key: Option<PublicKey>) -> Result<(), PeerAuthError> {
         let keyring = self.keyring.borrow();
-        match (shown, keyring.nodes.get(&caller)) {
-            (None, _) if keyring.encrypted => Err(Distrust::InTheClear),
+        match (peer_key, keyring.nodes.get(&caller)) {
+            (None, _) if keyring.encrypted => Err(PeerAuthError::TlsRequired),
             (None, _) => Ok(()),
-            (Some(shown), Some(Some(known))) if shown != *known => Err(Distrust::AnotherKey),
-            (Some(shown), None) if keyring.encrypted && !self.was_introduced(caller, shown) => Err(Distrust::Unknown),
+            (Some(peer_key), Some(Some(known))) if peer_key != *known => Err(PeerAuthError::KeyMismatch),
+            (Some(peer_key), None) if keyring.encrypted && !self.was_introduced(caller, peer_key) => {
+                Err(PeerAuthError::UnknownNode)
+            }
             _ => Ok(()),
         }
     }
 
     /// Nodes that the state has.
-    pub(crate) fn count(&self) -> usize {
+    pub(crate) fn node_count(&self) -> usize {
         self.keyring.borrow().nodes.len()
     }
 
@@ -86,13 +92,13 @@ impl Trust {
     }
 
     /// Whether the caller has shown this node's pass. Takes as long for a nearly right one as for any other.
-    pub(crate) fn is_member(&self, shown: &[u8]) -> bool {
-        let differ = shown.iter().zip(&self.pass).fold(0, |differ, (shown, own)| differ | (shown ^ own));
-        shown.len() == self.pass.len() && differ == 0
+    pub(crate) fn is_member(&self, presented: &[u8]) -> bool {
+        let differ = presented.iter().zip(&self.pass).fold(0, |differ, (presented, own)| differ | (presented ^ own));
+        presented.len() == self.pass.len() && differ == 0
     }
 
     fn was_introduced(&self, voter: VoterId, key: PublicKey) -> bool {
-        self.introduced().values().any(|said| said.get(&voter) == Some(&key))
+        self.introduced().values().any(|keys| keys.get(&voter) == Some(&key))
     }
 
     /// What a node that has proved its key says of the others.
@@ -123,39 +129,39 @@ mod tests {
     }
 
     #[test]
-    fn a_caller_is_who_his_key_says() {
-        use Distrust::{AnotherKey, InTheClear, Unknown};
-        for (encrypted, caller, shown, answer) in [
+    fn caller_is_authenticated_by_its_key() {
+        use PeerAuthError::{KeyMismatch, TlsRequired, UnknownNode};
+        for (encrypted, caller, peer_key, expected) in [
             (true, voter(1, 1), Some(KEY), Ok(())),
-            (true, voter(1, 1), Some(OTHER), Err(AnotherKey)),
-            (true, voter(1, 1), None, Err(InTheClear)),
+            (true, voter(1, 1), Some(OTHER), Err(KeyMismatch)),
+            (true, voter(1, 1), None, Err(TlsRequired)),
             // Its key is not known yet.
             (true, voter(2, 1), Some(OTHER), Ok(())),
-            (true, voter(2, 1), None, Err(InTheClear)),
+            (true, voter(2, 1), None, Err(TlsRequired)),
             // The same node with another disk is another voter.
-            (true, voter(1, 2), Some(KEY), Err(Unknown)),
-            (true, voter(9, 1), Some(KEY), Err(Unknown)),
+            (true, voter(1, 2), Some(KEY), Err(UnknownNode)),
+            (true, voter(9, 1), Some(KEY), Err(UnknownNode)),
             (false, voter(9, 1), None, Ok(())),
             (false, voter(1, 1), None, Ok(())),
-            (false, voter(1, 1), Some(OTHER), Err(AnotherKey)),
+            (false, voter(1, 1), Some(OTHER), Err(KeyMismatch)),
             (false, voter(9, 1), Some(OTHER), Ok(())),
         ] {
-            assert_eq!(trust(encrypted).check(caller, shown), answer, "{encrypted} {caller:?} {shown:?}");
+            assert_eq!(trust(encrypted).check(caller, peer_key), expected, "{encrypted} {caller:?} {peer_key:?}");
         }
     }
 
     #[test]
-    fn who_is_known_introduces_others_as_long_as_he_is_known() {
+    fn introductions_last_while_the_introducer_is_known() {
         let trust = trust(true);
         trust.introduce(NodeId(1), BTreeMap::from([(voter(9, 1), KEY)]));
         assert_eq!(trust.check(voter(9, 1), Some(KEY)), Ok(()));
-        assert_eq!(trust.check(voter(9, 1), Some(OTHER)), Err(Distrust::Unknown));
+        assert_eq!(trust.check(voter(9, 1), Some(OTHER)), Err(PeerAuthError::UnknownNode));
         trust.set(Keyring { nodes: BTreeMap::from([(voter(2, 1), None)]), encrypted: true, ..Keyring::default() });
-        assert_eq!(trust.check(voter(9, 1), Some(KEY)), Err(Distrust::Unknown));
+        assert_eq!(trust.check(voter(9, 1), Some(KEY)), Err(PeerAuthError::UnknownNode));
     }
 
     #[test]
-    fn the_pass_is_known_as_a_whole() {
+    fn pass_must_match_exactly() {
         let trust = trust(true);
         assert!(trust.is_member(&[8; 32]));
         for wrong in [&[8; 31][..], &[8; 33], &[7; 32], &[]] {
@@ -164,12 +170,12 @@ mod tests {
     }
 
     #[test]
-    fn a_peer_is_called_as_the_state_says() {
-        assert_eq!(trust(false).way_to(NodeId(1), false), Way::Clear);
+    fn tls_mode_follows_the_keyring() {
+        assert_eq!(trust(false).tls_mode_for(NodeId(1), false), TlsMode::Clear);
         for (trust, encrypted) in [(trust(true), false), (trust(false), true)] {
-            assert_eq!(trust.way_to(NodeId(1), encrypted), Way::Encrypted(Some(KEY)));
-            assert_eq!(trust.way_to(NodeId(2), encrypted), Way::Encrypted(None));
-            assert_eq!(trust.way_to(NodeId(9), encrypted), Way::Encrypted(None));
+            assert_eq!(trust.tls_mode_for(NodeId(1), encrypted), TlsMode::Encrypted(Some(KEY)));
+            assert_eq!(trust.tls_mode_for(NodeId(2), encrypted), TlsMode::Encrypted(None));
+            assert_eq!(trust.tls_mode_for(NodeId(9), encrypted), TlsMode::Encrypted(None));
         }
     }
 }

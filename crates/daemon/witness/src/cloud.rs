@@ -1,8 +1,8 @@
 //! A bucket of S3, or of what speaks like it, or a container of Azure Blob Storage. Each version is an object of its own, made under the
 //! condition that there is none; none is written again or deleted.
 
-use crate::text::{COMMITTED, Owner, advanced, decode, encode, encode_committed};
-use crate::{Place, PlaceError};
+use crate::encoding::{COMMITTED, Owner, apply_committed, decode, encode, encode_committed};
+use crate::{WitnessStore, WitnessStoreError};
 use consensus::io::{LogEnd, Record};
 use futures_util::TryStreamExt;
 use futures_util::future::{join, try_join};
@@ -19,16 +19,16 @@ use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 
 /// Of one request. After that time no request is retried.
-const TIMEOUT: Duration = Duration::from_secs(3);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 /// S3 asks its clients to repeat a request that it answers with 409, 500 or 503. A lease is running out meanwhile, so the pauses are short.
 const RETRIES: usize = 3;
 const BACKOFF: BackoffConfig =
     BackoffConfig { init_backoff: Duration::from_millis(5), max_backoff: Duration::from_millis(50), base: 2.0 };
 /// A version that was read so recently is not read again before it is replaced.
-const RECENT: Duration = Duration::from_secs(1);
+const CACHE_TTL: Duration = Duration::from_secs(1);
 /// The object with which conditional writes are tested, beside the versions.
-const CHECK: &str = "check";
-const AZURE: &str = "core.windows.net";
+const CHECK_OBJECT: &str = "check";
+const AZURE_DOMAIN: &str = "core.windows.net";
 
 /// Whose storage it is.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -84,7 +84,7 @@ struct Cache {
 
 impl Cloud {
     /// As [`crate::FileShare::new`]. Calls are made on `runtime`, and wait for it: never from one of its own threads.
-    pub fn new(bucket: &Bucket, cluster: Guid, number: u32, runtime: Handle) -> Result<Cloud, PlaceError> {
+    pub fn new(bucket: &Bucket, cluster: Guid, number: u32, runtime: Handle) -> Result<Cloud, WitnessStoreError> {
         let directory = Path::from(format!("quorate-{cluster}-{number}"));
         let store = open(bucket, url_of(bucket)?, &directory)?;
         let cache = Arc::new(Mutex::new(Cache { version: 1, read: None }));
@@ -99,18 +99,18 @@ impl Cloud {
         self.directory.clone().join(format!("{version:020}"))
     }
 
-    async fn latest(&self) -> Result<Option<u64>, Error> {
+    async fn latest_version(&self) -> Result<Option<u64>, Error> {
         let version = |path: &Path| path.filename().filter(|name| name.len() == 20)?.parse::<u64>().ok();
         let all = self.store.list(Some(&self.directory));
         all.try_fold(None, |latest, object| std::future::ready(Ok(version(&object.location).max(latest)))).await
     }
 
-    async fn text(&self, path: &Path) -> Result<Vec<u8>, Error> {
+    async fn read_object(&self, path: &Path) -> Result<Vec<u8>, Error> {
         Ok(self.store.get(path).await?.bytes().await?.to_vec())
     }
 
     async fn committed_text(&self) -> Result<Option<Vec<u8>>, Error> {
-        match self.text(&self.directory.clone().join(COMMITTED)).await {
+        match self.read_object(&self.directory.clone().join(COMMITTED)).await {
             Err(Error::NotFound { .. }) => Ok(None),
             found => found.map(Some),
         }
@@ -133,7 +133,7 @@ impl Cloud {
             if self.put_if_absent(path, text).await? {
                 return Ok(true);
             }
-            match self.text(path).await {
+            match self.read_object(path).await {
                 // A conflict (409) with a write that has failed too.
                 Err(Error::NotFound { .. }) if retries.next().is_some() => {}
                 // The answer to an earlier try may have been lost: no two drafts have the same text.
@@ -145,62 +145,67 @@ impl Cloud {
     /// Reads the version that is probably the latest while the listing is under way.
     async fn latest_text(&self) -> Result<Option<(u64, Vec<u8>)>, Error> {
         let expected = self.cache().version;
-        let (latest, text) = join(self.latest(), self.text(&self.path(expected))).await;
+        let (latest, text) = join(self.latest_version(), self.read_object(&self.path(expected))).await;
         Ok(match (latest?, text) {
             (None, _) => None,
             (Some(version), Ok(text)) if version == expected => Some((version, text)),
-            (Some(version), _) => Some((version, self.text(&self.path(version)).await?)),
+            (Some(version), _) => Some((version, self.read_object(&self.path(version)).await?)),
         })
     }
 
-    fn record(&self, version: u64) -> Result<Record, PlaceError> {
+    fn record(&self, version: u64) -> Result<Record, WitnessStoreError> {
         let cached = {
             let mut cache = self.cache();
-            cache.read.take().filter(|(_, at)| cache.version == version && at.elapsed() < RECENT)
+            cache.read.take().filter(|(_, at)| cache.version == version && at.elapsed() < CACHE_TTL)
         };
         if let Some((record, _)) = cached {
             return Ok(record);
         }
         let path = self.path(version);
-        let text = self.runtime.block_on(self.text(&path)).map_err(|error| fail(&path, &error))?;
+        let text = self.runtime.block_on(self.read_object(&path)).map_err(|error| store_error(&path, &error))?;
         decode(self.owner, version, &text)
     }
 }
 
 /// Of the service; `None` for Amazon's own. Whatever is set is used or refused: the key must not go to another provider.
-fn url_of(bucket: &Bucket) -> Result<Option<String>, PlaceError> {
+fn url_of(bucket: &Bucket) -> Result<Option<String>, WitnessStoreError> {
     let endpoint = bucket.endpoint.trim();
     let text = match (bucket.provider, endpoint) {
         (Provider::S3, "") => return Ok(None),
-        (Provider::Azure, "") => format!("https://{}.blob.{AZURE}", bucket.account),
+        (Provider::Azure, "") => format!("https://{}.blob.{AZURE_DOMAIN}", bucket.account),
         (_, url) if url.contains("://") => url.to_owned(),
         (Provider::S3, host) => format!("https://{host}"),
         (Provider::Azure, domain) => format!("https://{}.blob.{domain}", bucket.account),
     };
     match reqwest::Url::parse(&text) {
         Ok(url) if matches!(url.scheme(), "http" | "https") => Ok(Some(url.as_str().trim_end_matches('/').to_owned())),
-        _ => Err(PlaceError::new(format!("the endpoint {text} is not an HTTP or HTTPS URL"))),
+        _ => Err(WitnessStoreError::new(format!("the endpoint {text} is not an HTTP or HTTPS URL"))),
     }
 }
 
-fn open(bucket: &Bucket, url: Option<String>, directory: &Path) -> Result<Arc<dyn ObjectStore>, PlaceError> {
+fn open(bucket: &Bucket, url: Option<String>, directory: &Path) -> Result<Arc<dyn ObjectStore>, WitnessStoreError> {
     // A process may have chosen already.
     #[allow(deprecated, reason = "the other one needs more tools to build")]
     drop(rustls::crypto::ring::default_provider().install_default());
-    let is_clear = url.as_ref().is_some_and(|url| url.starts_with("http://"));
-    let client = ClientOptions::new().with_timeout(TIMEOUT).with_connect_timeout(TIMEOUT).with_allow_http(is_clear);
+    let is_plain_http = url.as_ref().is_some_and(|url| url.starts_with("http://"));
+    let client = ClientOptions::new()
+        .with_timeout(REQUEST_TIMEOUT)
+        .with_connect_timeout(REQUEST_TIMEOUT)
+        .with_allow_http(is_plain_http);
     // On a machine without CA certificates no client can be built with them. Plain HTTP needs them only for a proxy.
     build(bucket, url.clone(), client.clone()).or_else(|error| {
         match build(bucket, url, client.with_no_system_certificates(true)) {
-            Ok(store) if is_clear => Ok(store),
-            Ok(_) => Err(PlaceError::new("this machine has no CA certificates for HTTPS (install ca-certificates)")),
-            Err(_) => Err(fail(directory, &error)),
+            Ok(store) if is_plain_http => Ok(store),
+            Ok(_) => {
+                Err(WitnessStoreError::new("this machine has no CA certificates for HTTPS (install ca-certificates)"))
+            }
+            Err(_) => Err(store_error(directory, &error)),
         }
     })
 }
 
 fn build(bucket: &Bucket, url: Option<String>, client: ClientOptions) -> Result<Arc<dyn ObjectStore>, Error> {
-    let retry = RetryConfig { backoff: BACKOFF, max_retries: RETRIES, retry_timeout: TIMEOUT };
+    let retry = RetryConfig { backoff: BACKOFF, max_retries: RETRIES, retry_timeout: REQUEST_TIMEOUT };
     Ok(match bucket.provider {
         Provider::S3 => {
             let (Secret::Key(secret) | Secret::Token(secret)) = &bucket.secret;
@@ -231,44 +236,46 @@ fn build(bucket: &Bucket, url: Option<String>, client: ClientOptions) -> Result<
     })
 }
 
-fn fail(path: &Path, error: &Error) -> PlaceError {
-    PlaceError::new(format!("{path}: {error}"))
+fn store_error(path: &Path, error: &Error) -> WitnessStoreError {
+    WitnessStoreError::new(format!("{path}: {error}"))
 }
 
-impl Place for Cloud {
-    fn read(&mut self) -> Result<Option<(u64, Record)>, PlaceError> {
+impl WitnessStore for Cloud {
+    fn read(&mut self) -> Result<Option<(u64, Record)>, WitnessStoreError> {
         self.cache().read = None;
         let found = self.runtime.block_on(try_join(self.latest_text(), self.committed_text()));
-        let (latest, committed) = found.map_err(|error| fail(&self.directory, &error))?;
+        let (latest, committed) = found.map_err(|error| store_error(&self.directory, &error))?;
         let Some((version, text)) = latest else { return Ok(None) };
         let record = decode(self.owner, version, &text)?;
         *self.cache() = Cache { version, read: Some((record, Instant::now())) };
-        Ok(Some((version, advanced(self.owner, record, committed.as_deref()))))
+        Ok(Some((version, apply_committed(self.owner, record, committed.as_deref()))))
     }
 
-    fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, PlaceError> {
+    fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, WitnessStoreError> {
         // Without the one before, others could have been deleted too.
         if version > 1 && !self.record(version - 1)?.is_seen_as(before) {
             return Ok(false);
         }
         *self.cache() = Cache { version, read: None };
         let (path, text) = (self.path(version), encode(self.owner, version, record));
-        self.runtime.block_on(self.create(&path, &text)).map_err(|error| fail(&path, &error))
+        self.runtime.block_on(self.create(&path, &text)).map_err(|error| store_error(&path, &error))
     }
 
-    fn advance(&mut self, committed: LogEnd) -> Result<(), PlaceError> {
+    fn advance(&mut self, committed: LogEnd) -> Result<(), WitnessStoreError> {
         let path = self.directory.clone().join(COMMITTED);
         let written = self.runtime.block_on(self.store.put(&path, encode_committed(self.owner, committed).into()));
-        written.map(drop).map_err(|error| fail(&path, &error))
+        written.map(drop).map_err(|error| store_error(&path, &error))
     }
 
-    fn check_exclusive_create(&mut self) -> Result<(), PlaceError> {
-        let path = self.directory.clone().join(CHECK);
-        let create = || self.runtime.block_on(self.put_if_absent(&path, CHECK)).map_err(|error| fail(&path, &error));
+    fn check_exclusive_create(&mut self) -> Result<(), WitnessStoreError> {
+        let path = self.directory.clone().join(CHECK_OBJECT);
+        let create = || {
+            self.runtime.block_on(self.put_if_absent(&path, CHECK_OBJECT)).map_err(|error| store_error(&path, &error))
+        };
         match create()? && create()? {
-            true => {
-                Err(PlaceError::new("the same object can be created twice there: the service ignores If-None-Match"))
-            }
+            true => Err(WitnessStoreError::new(
+                "the same object can be created twice there: the service ignores If-None-Match",
+            )),
             false => Ok(()),
         }
     }
@@ -279,7 +286,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_endpoint_is_used_or_refused() {
+    fn endpoint_is_used_or_refused() {
         let url = |provider, endpoint: &str| {
             let (account, name, region) = ("acme".into(), "votes".into(), String::new());
             let secret = Secret::Key(String::new());
@@ -295,8 +302,8 @@ mod tests {
         ] {
             assert_eq!(url(provider, endpoint), Ok(Some(expected.into())));
         }
-        for wrong in ["s3://minio", "htp://minio", "http://", "minio:port", "two words"] {
-            assert_eq!(url(Provider::S3, wrong), Err(()), "{wrong}");
+        for invalid in ["s3://minio", "htp://minio", "http://", "minio:port", "two words"] {
+            assert_eq!(url(Provider::S3, invalid), Err(()), "{invalid}");
         }
     }
 }

@@ -2,8 +2,8 @@
 //! is never written again: `link` fails where there is one, also on NFS. None is ever deleted, for a node that was frozen meanwhile would take
 //! its name for a new one; there are a few for each loss of a node.
 
-use crate::text::{COMMITTED, Owner, advanced, decode, encode, encode_committed};
-use crate::{Place, PlaceError};
+use crate::encoding::{COMMITTED, Owner, apply_committed, decode, encode, encode_committed};
+use crate::{WitnessStore, WitnessStoreError};
 use consensus::io::{LogEnd, Record};
 use model::Guid;
 use rustix::io::Errno;
@@ -31,9 +31,9 @@ impl FileShare {
         self.directory.join(format!("{version:020}"))
     }
 
-    fn record(&self, version: u64) -> Result<Record, PlaceError> {
+    fn record(&self, version: u64) -> Result<Record, WitnessStoreError> {
         let path = self.path(version);
-        let text = fs::read(&path).map_err(|error| fail(&path, &error))?;
+        let text = fs::read(&path).map_err(|error| store_error(&path, &error))?;
         decode(self.owner, version, &text)
     }
 }
@@ -48,24 +48,24 @@ impl Draft {
     }
 
     /// A new file. It also makes a client of NFS look at the directory again, which it may remember for a minute.
-    fn create(directory: &Path, text: &str) -> Result<Draft, PlaceError> {
+    fn create(directory: &Path, text: &str) -> Result<Draft, WitnessStoreError> {
         let draft = Draft::named_in(directory);
         let write = || -> std::io::Result<()> {
             let mut file = File::create_new(&draft.0)?;
             file.write_all(text.as_bytes())?;
             file.sync_all()
         };
-        write().map_err(|error| fail(&draft.0, &error)).map(|()| draft)
+        write().map_err(|error| store_error(&draft.0, &error)).map(|()| draft)
     }
 
     /// Gives the file a second name. False: there is a file of that name.
-    fn link(&self, path: &Path) -> Result<bool, PlaceError> {
+    fn link(&self, path: &Path) -> Result<bool, WitnessStoreError> {
         match rustix::fs::link(&self.0, path) {
             Ok(()) => Ok(true),
             // The answer to the first try may have been lost: then it is there, under both names.
             Err(_) if fs::metadata(&self.0).is_ok_and(|metadata| metadata.nlink() == 2) => Ok(true),
             Err(Errno::EXIST) => Ok(false),
-            Err(error) => Err(fail(path, &error.into())),
+            Err(error) => Err(store_error(path, &error.into())),
         }
     }
 }
@@ -77,12 +77,12 @@ impl Drop for Draft {
     }
 }
 
-fn fail(path: &Path, error: &std::io::Error) -> PlaceError {
-    PlaceError::new(format!("{}: {error}", path.display()))
+fn store_error(path: &Path, error: &std::io::Error) -> WitnessStoreError {
+    WitnessStoreError::new(format!("{}: {error}", path.display()))
 }
 
 /// Of the names, the highest that is a version.
-fn latest(directory: &Path) -> std::io::Result<Option<u64>> {
+fn latest_version(directory: &Path) -> std::io::Result<Option<u64>> {
     let mut latest = None;
     for entry in fs::read_dir(directory)? {
         let name = entry?.file_name();
@@ -92,30 +92,33 @@ fn latest(directory: &Path) -> std::io::Result<Option<u64>> {
     Ok(latest)
 }
 
-impl Place for FileShare {
-    fn read(&mut self) -> Result<Option<(u64, Record)>, PlaceError> {
+impl WitnessStore for FileShare {
+    fn read(&mut self) -> Result<Option<(u64, Record)>, WitnessStoreError> {
         // An unmounted share is an empty directory, and not an empty witness.
-        fs::metadata(&self.share).map_err(|error| fail(&self.share, &error))?;
+        fs::metadata(&self.share).map_err(|error| store_error(&self.share, &error))?;
         match fs::metadata(&self.directory) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-            other => other.map_err(|error| fail(&self.directory, &error))?,
+            other => other.map_err(|error| store_error(&self.directory, &error))?,
         };
-        let _look_anew = Draft::create(&self.directory, "")?;
-        let Some(version) = latest(&self.directory).map_err(|error| fail(&self.directory, &error))? else {
+        let _revalidate = Draft::create(&self.directory, "")?;
+        let Some(version) = latest_version(&self.directory).map_err(|error| store_error(&self.directory, &error))?
+        else {
             return Ok(None);
         };
         let path = self.directory.join(COMMITTED);
         let committed = match fs::read(&path) {
             Err(error) if error.kind() == ErrorKind::NotFound => None,
-            other => Some(other.map_err(|error| fail(&path, &error))?),
+            other => Some(other.map_err(|error| store_error(&path, &error))?),
         };
-        Ok(Some((version, advanced(self.owner, self.record(version)?, committed.as_deref()))))
+        Ok(Some((version, apply_committed(self.owner, self.record(version)?, committed.as_deref()))))
     }
 
-    fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, PlaceError> {
+    fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, WitnessStoreError> {
         if version == 1 {
             match fs::create_dir(&self.directory) {
-                Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(fail(&self.directory, &error)),
+                Err(error) if error.kind() != ErrorKind::AlreadyExists => {
+                    return Err(store_error(&self.directory, &error));
+                }
                 _ => {}
             }
         } else if !self.record(version - 1)?.is_seen_as(before) {
@@ -127,21 +130,24 @@ impl Place for FileShare {
             return Ok(false);
         }
         let sync = File::open(&self.directory).and_then(|directory| directory.sync_all());
-        sync.map_err(|error| fail(&self.directory, &error)).map(|()| true)
+        sync.map_err(|error| store_error(&self.directory, &error)).map(|()| true)
     }
 
-    fn advance(&mut self, committed: LogEnd) -> Result<(), PlaceError> {
+    fn advance(&mut self, committed: LogEnd) -> Result<(), WitnessStoreError> {
         let draft = Draft::create(&self.directory, &encode_committed(self.owner, committed))?;
         let path = self.directory.join(COMMITTED);
-        fs::rename(&draft.0, &path).map_err(|error| fail(&path, &error))
+        fs::rename(&draft.0, &path).map_err(|error| store_error(&path, &error))
     }
 
-    fn check_exclusive_create(&mut self) -> Result<(), PlaceError> {
+    fn check_exclusive_create(&mut self) -> Result<(), WitnessStoreError> {
         let (first, second) = (Draft::create(&self.share, "")?, Draft::create(&self.share, "")?);
         let name = Draft::named_in(&self.share);
         match (first.link(&name.0)?, second.link(&name.0)?) {
             (true, false) => Ok(()),
-            _ => Err(PlaceError::new(format!("{}: the same file can be created twice there", self.share.display()))),
+            _ => Err(WitnessStoreError::new(format!(
+                "{}: the same file can be created twice there",
+                self.share.display()
+            ))),
         }
     }
 }

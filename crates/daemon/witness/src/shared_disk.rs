@@ -1,10 +1,10 @@
 //! A disk that all nodes are connected to, with nothing else on it. A witness has one block there, which is replaced as a whole: the disk compares it
 //! with the version before and writes the next one in one step. So only the latest version is kept.
 
-use crate::text::{Owner, encode, parse};
-use crate::{Place, PlaceError};
+use crate::encoding::{Owner, encode, parse};
+use crate::{WitnessStore, WitnessStoreError};
 use block_device::Blocks;
-use block_device::blocks::mark;
+use block_device::witness_blocks::owner_label;
 use consensus::io::{LogEnd, Record};
 use model::Guid;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub struct SharedDisk {
 }
 
 /// What is in its block.
-struct Found {
+struct BlockContents {
     text: String,
     /// Not that of another witness.
     own: Option<(u64, Record)>,
@@ -30,7 +30,7 @@ struct Found {
 impl SharedDisk {
     /// `claimed_by`: whose the disk is ([`mark`]). The rest is as in [`crate::FileShare::new`].
     pub fn new(blocks: Arc<dyn Blocks>, claimed_by: &str, cluster: Guid, number: u32) -> SharedDisk {
-        SharedDisk { blocks, mark: mark(claimed_by), owner: Owner { cluster, number } }
+        SharedDisk { blocks, mark: owner_label(claimed_by), owner: Owner { cluster, number } }
     }
 
     /// Behind the mark. The number of a witness is made of its place and a term: the next ones of both have other blocks.
@@ -39,51 +39,51 @@ impl SharedDisk {
         u64::from(1 + ((number >> 16) + (number & 0xFFFF)) % BLOCKS)
     }
 
-    fn find(&self) -> Result<Found, PlaceError> {
-        let bytes = self.blocks.read(self.block()).map_err(fail)?;
-        let damaged = |what: String| PlaceError::new(format!("the witness's record on the disk {what}"));
+    fn read_block(&self) -> Result<BlockContents, WitnessStoreError> {
+        let bytes = self.blocks.read(self.block()).map_err(store_error)?;
+        let damaged = |detail: String| WitnessStoreError::new(format!("the witness's record on the disk {detail}"));
         let text = String::from_utf8(bytes).map_err(|_| damaged("is no text".into()))?;
         if text.is_empty() {
-            return Ok(Found { text, own: None });
+            return Ok(BlockContents { text, own: None });
         }
         let (owner, version, record) = parse(&text).map_err(damaged)?;
-        Ok(Found { text, own: (owner == self.owner).then_some((version, record)) })
+        Ok(BlockContents { text, own: (owner == self.owner).then_some((version, record)) })
     }
 
     /// Where something else has come to the disk meanwhile, nothing is written.
-    fn check_mark(&self) -> Result<(), PlaceError> {
-        match self.blocks.read(0).map_err(fail)? == self.mark.as_bytes() {
+    fn check_mark(&self) -> Result<(), WitnessStoreError> {
+        match self.blocks.read(0).map_err(store_error)? == self.mark.as_bytes() {
             true => Ok(()),
-            false => Err(PlaceError::new("the disk is no longer that of the witness")),
+            false => Err(WitnessStoreError::new("the disk is no longer that of the witness")),
         }
     }
 }
 
-fn fail(error: std::io::Error) -> PlaceError {
-    PlaceError::new(error.to_string())
+fn store_error(error: std::io::Error) -> WitnessStoreError {
+    WitnessStoreError::new(error.to_string())
 }
 
-impl Place for SharedDisk {
-    fn read(&mut self) -> Result<Option<(u64, Record)>, PlaceError> {
-        self.find().map(|found| found.own)
+impl WitnessStore for SharedDisk {
+    fn read(&mut self) -> Result<Option<(u64, Record)>, WitnessStoreError> {
+        self.read_block().map(|contents| contents.own)
     }
 
-    fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, PlaceError> {
-        let found = self.find()?;
-        match found.own {
+    fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, WitnessStoreError> {
+        let contents = self.read_block()?;
+        match contents.own {
             None if version == 1 => self.check_mark()?,
-            None => return Err(PlaceError::new("the witness has no record on the disk any more")),
+            None => return Err(WitnessStoreError::new("the witness has no record on the disk any more")),
             Some((latest, _)) if latest + 1 < version => {
-                return Err(PlaceError::new("an older copy of the witness's record is on the disk"));
+                return Err(WitnessStoreError::new("an older copy of the witness's record is on the disk"));
             }
             Some(latest) if latest != (version - 1, before) => return Ok(false),
             Some(_) => {}
         }
-        self.blocks.replace(self.block(), &found.text, &encode(self.owner, version, record)).map_err(fail)
+        self.blocks.replace(self.block(), &contents.text, &encode(self.owner, version, record)).map_err(store_error)
     }
 
     /// As the next version, which takes no more space here. A node that has just replaced the record has done more than this.
-    fn advance(&mut self, committed: LogEnd) -> Result<(), PlaceError> {
+    fn advance(&mut self, committed: LogEnd) -> Result<(), WitnessStoreError> {
         match self.read()? {
             Some((version, record)) if record.advanced_to(committed) != record => {
                 self.write(version + 1, record, record.advanced_to(committed)).map(drop)
@@ -93,7 +93,7 @@ impl Place for SharedDisk {
     }
 
     /// The disk got its mark by the command that also replaces records.
-    fn check_exclusive_create(&mut self) -> Result<(), PlaceError> {
+    fn check_exclusive_create(&mut self) -> Result<(), WitnessStoreError> {
         self.check_mark()
     }
 }
@@ -117,17 +117,18 @@ mod tests {
     }
 
     #[test]
-    fn a_new_witness_leaves_the_block_of_the_one_before() {
-        let block =
-            |place: u32, term: u32| SharedDisk::new(Arc::new(NoDisk), "", Guid::default(), place << 16 | term).block();
+    fn new_witness_uses_a_different_block() {
+        let block = |store_number: u32, term: u32| {
+            SharedDisk::new(Arc::new(NoDisk), "", Guid::default(), store_number << 16 | term).block()
+        };
         let blocks = [block(1, 7), block(1, 8), block(2, 8), block(2, 9)];
         assert!(blocks.is_sorted_by(|a, b| a < b) && blocks[0] > 0, "{blocks:?}");
         assert_eq!(block(1, 7), block(1, 7 + BLOCKS));
     }
 
     #[test]
-    fn a_disk_that_is_another_ones_is_left_alone() {
-        let mut place = SharedDisk::new(Arc::new(NoDisk), "me", Guid::default(), 1);
-        assert!(place.write(1, Record::default(), Record::default()).is_err());
+    fn foreign_disk_is_not_written() {
+        let mut store = SharedDisk::new(Arc::new(NoDisk), "me", Guid::default(), 1);
+        assert!(store.write(1, Record::default(), Record::default()).is_err());
     }
 }

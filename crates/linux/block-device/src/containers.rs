@@ -1,8 +1,8 @@
 //! Unmounts a disk in the mount namespaces of containers. A container that was started while the disk was mounted has a mount of its own, which
 //! outlives the node's.
 
+use crate::mount_users::pids;
 use crate::mounts::{self, Mount};
-use crate::users::pids;
 use rustix::fs::{Mode, OFlags, openat};
 use rustix::mount::{MountFlags, UnmountFlags, mount, unmount};
 use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
@@ -15,7 +15,7 @@ use std::os::unix::fs::MetadataExt;
 /// Unmounts the devices wherever no file of them is open. The caller has to check that the disk is free afterwards.
 ///
 /// This process must have one thread. An error means that it may be left in another namespace, and has to end.
-pub(crate) fn unmount_in_containers(is_meant: impl Fn(&Mount) -> bool) -> io::Result<()> {
+pub(crate) fn unmount_in_containers(is_match: impl Fn(&Mount) -> bool) -> io::Result<()> {
     // Another namespace has another /proc, or none.
     let own_process = File::open("/proc/self")?;
     let own_namespace = File::open("/proc/self/ns/mnt")?;
@@ -23,7 +23,7 @@ pub(crate) fn unmount_in_containers(is_meant: impl Fn(&Mount) -> bool) -> io::Re
     for pid in pids() {
         let Ok(namespace) = File::open(format!("/proc/{pid}/ns/mnt")) else { continue };
         if seen.insert(namespace.metadata()?.ino()) && enter(&namespace).is_ok() {
-            let replaced = replace_mounts(&own_process, &is_meant);
+            let replaced = replace_mounts(&own_process, &is_match);
             enter(&own_namespace)?;
             replaced?;
         }
@@ -36,20 +36,20 @@ fn enter(namespace: &File) -> io::Result<()> {
 }
 
 /// In the namespace that this process has entered.
-fn replace_mounts(own_process: &File, is_meant: &impl Fn(&Mount) -> bool) -> io::Result<()> {
+fn replace_mounts(own_process: &File, is_match: &impl Fn(&Mount) -> bool) -> io::Result<()> {
     let mountinfo = File::from(openat(own_process, "mountinfo", OFlags::RDONLY | OFlags::CLOEXEC, Mode::empty())?);
     let mut text = Vec::new();
     io::Read::read_to_end(&mut &mountinfo, &mut text)?;
     let all = mounts::parse(&String::from_utf8_lossy(&text));
-    let is_on_top = |found: &&Mount| mounts::at(&all, &found.point).last().is_some_and(|top| is_meant(top));
-    let mut emptied = Vec::new();
-    for found in all.iter().rev().filter(|found| is_meant(found)).filter(is_on_top) {
+    let is_on_top = |found: &&Mount| mounts::at(&all, &found.point).last().is_some_and(|top| is_match(top));
+    let mut unmounted = Vec::new();
+    for found in all.iter().rev().filter(|found| is_match(found)).filter(is_on_top) {
         if unmount(&found.point, UnmountFlags::NOFOLLOW).is_ok() {
-            emptied.push(&found.point);
+            unmounted.push(&found.point);
         }
     }
     // Otherwise the container would go on writing, to the directory below. Last, because a mount keeps the one above it busy.
-    for point in emptied.into_iter().rev() {
+    for point in unmounted.into_iter().rev() {
         // It fails at a file, and inside a directory that was just replaced. Neither leads to the disk any more.
         let _ = mount("quorate-unmounted", point, "tmpfs", MountFlags::RDONLY, None);
     }

@@ -1,7 +1,7 @@
 //! A disk as the kernel has it: opened, and asked for its reservations.
 
 use crate::ioctl::{self, ScsiStatus};
-use crate::reservation::{Refused, Registered, Reservations};
+use crate::reservation::{DeviceError, ReservationState, Reservations};
 use crate::{Disk, Key};
 use rustix::fs::{Mode, OFlags, open};
 use rustix::io::Errno;
@@ -9,7 +9,7 @@ use std::fs::File;
 use std::io;
 
 /// The first answers of a disk may only say that another node has changed something there.
-const TRIES: usize = 5;
+const TRIES_MAX: usize = 5;
 /// Of SAM-5 5.3.
 const GOOD: u8 = 0;
 const CHECK_CONDITION: u8 = 2;
@@ -61,128 +61,128 @@ impl Device {
     }
 
     /// Has a disk of SCSI carry out a command. False: it was to compare, and has something else.
-    pub(crate) fn scsi(&self, call: ScsiCall, command: &[u8], data: &mut [u8]) -> Result<bool, Refused> {
+    pub(crate) fn scsi(&self, call: ScsiCall, command: &[u8], data: &mut [u8]) -> Result<bool, DeviceError> {
         let mut last = None;
-        for _ in 0..TRIES {
-            match call(&self.file, command, data).map_err(refused)? {
+        for _ in 0..TRIES_MAX {
+            match call(&self.file, command, data).map_err(ioctl_error)? {
                 ScsiStatus { status: GOOD, host_status: 0, .. } => return Ok(true),
                 ScsiStatus { status: CHECK_CONDITION, sense_key: MISCOMPARE, .. } => return Ok(false),
                 ScsiStatus { status: CHECK_CONDITION, sense_key: ILLEGAL_REQUEST, .. } => {
-                    return Err(Refused::Unsupported);
+                    return Err(DeviceError::Unsupported);
                 }
-                ScsiStatus { status: RESERVATION_CONFLICT, .. } => return Err(Refused::Conflict),
+                ScsiStatus { status: RESERVATION_CONFLICT, .. } => return Err(DeviceError::Conflict),
                 other => last = Some(other),
             }
         }
-        Err(Refused::Io(io::Error::other(format!("the disk does not answer: {last:?}"))))
+        Err(DeviceError::Io(io::Error::other(format!("the disk does not answer: {last:?}"))))
     }
 
     /// PERSISTENT RESERVE IN. How much of the buffer counts.
-    fn reserve_in<'a>(&self, what: u8, buffer: &'a mut [u8]) -> Result<&'a [u8], Refused> {
+    fn reserve_in<'a>(&self, service_action: u8, buffer: &'a mut [u8]) -> Result<&'a [u8], DeviceError> {
         let [high, low] = (buffer.len() as u16).to_be_bytes();
-        let command = [RESERVE_IN, what, 0, 0, 0, 0, 0, high, low, 0];
+        let command = [RESERVE_IN, service_action, 0, 0, 0, 0, 0, high, low, 0];
         if !self.scsi(ioctl::scsi_read, &command, buffer)? {
-            return Err(Refused::Io(io::Error::other("the disk has compared something, and was to read")));
+            return Err(DeviceError::Io(io::Error::other("the disk has compared something, and was to read")));
         }
-        let (head, rest) = buffer.split_at(8);
-        let length = u32::from_be_bytes([head[4], head[5], head[6], head[7]]) as usize;
+        let (header, rest) = buffer.split_at(8);
+        let length = u32::from_be_bytes([header[4], header[5], header[6], header[7]]) as usize;
         Ok(&rest[..length.min(rest.len())])
     }
 
-    fn read_scsi(&self) -> Result<Registered, Refused> {
-        let keys = read_keys(self.reserve_in(READ_KEYS, &mut [0; KEYS_BYTES])?);
-        let holder = read_keys(self.reserve_in(READ_RESERVATION, &mut [0; 32])?).first().copied();
-        Ok(Registered { keys, holder })
+    fn read_scsi(&self) -> Result<ReservationState, DeviceError> {
+        let keys = parse_keys(self.reserve_in(READ_KEYS, &mut [0; KEYS_BYTES])?);
+        let holder = parse_keys(self.reserve_in(READ_RESERVATION, &mut [0; 32])?).first().copied();
+        Ok(ReservationState { keys, holder })
     }
 
-    fn read_nvme(&self, namespace: u32) -> Result<Registered, Refused> {
+    fn read_nvme(&self, namespace: u32) -> Result<ReservationState, DeviceError> {
         let mut buffer = [0; 16_384];
         for extended in [true, false] {
-            match ioctl::nvme_report(&self.file, namespace, extended, &mut buffer).map_err(refused)? & NVME_STATUS {
-                0 => return Ok(read_report(&buffer, extended)),
+            match ioctl::nvme_report(&self.file, namespace, extended, &mut buffer).map_err(ioctl_error)? & NVME_STATUS {
+                0 => return Ok(parse_nvme_report(&buffer, extended)),
                 NVME_OTHER_HOST_IDS => {}
-                NVME_INVALID_OPCODE => return Err(Refused::Unsupported),
-                status => return Err(status_of(status)),
+                NVME_INVALID_OPCODE => return Err(DeviceError::Unsupported),
+                status => return Err(status_error(status)),
             }
         }
-        Err(Refused::Unsupported)
+        Err(DeviceError::Unsupported)
     }
 }
 
 impl Reservations for Device {
-    fn read(&mut self) -> Result<Registered, Refused> {
+    fn read(&mut self) -> Result<ReservationState, DeviceError> {
         match self.namespace {
             Some(namespace) => self.read_nvme(namespace),
             None => self.read_scsi(),
         }
     }
 
-    fn register(&mut self, own: Key) -> Result<(), Refused> {
-        match done(|| ioctl::register(&self.file, own, false)) {
+    fn register(&mut self, own: Key) -> Result<(), DeviceError> {
+        match with_retries(|| ioctl::register(&self.file, own, false)) {
             // NVMe: this node has another key there.
-            Err(Refused::Conflict) => done(|| ioctl::register(&self.file, own, true)),
+            Err(DeviceError::Conflict) => with_retries(|| ioctl::register(&self.file, own, true)),
             other => other,
         }
     }
 
-    fn unregister(&mut self, own: Key) -> Result<(), Refused> {
+    fn unregister(&mut self, own: Key) -> Result<(), DeviceError> {
         match self.namespace {
-            Some(namespace) => done(|| ioctl::nvme_unregister(&self.file, namespace, own)),
-            None => done(|| ioctl::unregister(&self.file, own)),
+            Some(namespace) => with_retries(|| ioctl::nvme_unregister(&self.file, namespace, own)),
+            None => with_retries(|| ioctl::unregister(&self.file, own)),
         }
     }
 
-    fn reserve(&mut self, own: Key) -> Result<(), Refused> {
-        done(|| ioctl::reserve(&self.file, own))
+    fn reserve(&mut self, own: Key) -> Result<(), DeviceError> {
+        with_retries(|| ioctl::reserve(&self.file, own))
     }
 
-    fn preempt(&mut self, own: Key, other: Key) -> Result<(), Refused> {
-        done(|| ioctl::preempt_and_abort(&self.file, own, other))
+    fn preempt(&mut self, own: Key, other: Key) -> Result<(), DeviceError> {
+        with_retries(|| ioctl::preempt_and_abort(&self.file, own, other))
     }
 
-    fn clear(&mut self, own: Key) -> Result<(), Refused> {
-        done(|| ioctl::clear(&self.file, own))
+    fn clear(&mut self, own: Key) -> Result<(), DeviceError> {
+        with_retries(|| ioctl::clear(&self.file, own))
     }
 }
 
-fn done(mut call: impl FnMut() -> io::Result<i32>) -> Result<(), Refused> {
+fn with_retries(mut call: impl FnMut() -> io::Result<i32>) -> Result<(), DeviceError> {
     let mut status = 0;
-    for _ in 0..TRIES {
-        status = call().map_err(refused)?;
+    for _ in 0..TRIES_MAX {
+        status = call().map_err(ioctl_error)?;
         if status == 0 {
             return Ok(());
         }
         // The kernel passes on what the disk says: SCSI has it in the lowest byte.
         if status & 0xFF == i32::from(RESERVATION_CONFLICT) || status & NVME_STATUS == NVME_CONFLICT {
-            return Err(Refused::Conflict);
+            return Err(DeviceError::Conflict);
         }
     }
-    Err(status_of(status))
+    Err(status_error(status))
 }
 
-fn status_of(status: i32) -> Refused {
-    Refused::Io(io::Error::other(format!("the disk answers with status {status:#x}")))
+fn status_error(status: i32) -> DeviceError {
+    DeviceError::Io(io::Error::other(format!("the disk answers with status {status:#x}")))
 }
 
-fn refused(error: io::Error) -> Refused {
+fn ioctl_error(error: io::Error) -> DeviceError {
     match Errno::from_io_error(&error) {
-        Some(Errno::OPNOTSUPP | Errno::NOTTY | Errno::INVAL) => Refused::Unsupported,
-        _ => Refused::Io(error),
+        Some(Errno::OPNOTSUPP | Errno::NOTTY | Errno::INVAL) => DeviceError::Unsupported,
+        _ => DeviceError::Io(error),
     }
 }
 
-fn read_keys(bytes: &[u8]) -> Vec<Key> {
+fn parse_keys(bytes: &[u8]) -> Vec<Key> {
     bytes.as_chunks().0.iter().map(|key| Key(u64::from_be_bytes(*key))).collect()
 }
 
 /// The registered hosts stand behind a head; each says whether it holds the reservation. The extended form has longer ids, and everything in other
 /// places.
-fn read_report(report: &[u8], extended: bool) -> Registered {
-    let (head, size, key_at) = if extended { (64, 64, 8) } else { (24, 24, 16) };
+fn parse_nvme_report(report: &[u8], extended: bool) -> ReservationState {
+    let (header, size, key_offset) = if extended { (64, 64, 8) } else { (24, 24, 16) };
     let count = usize::from(u16::from_le_bytes([report[5], report[6]]));
-    let mut registered = Registered::default();
-    for host in report[head..].chunks_exact(size).take(count) {
-        let Some((key, _)) = host[key_at..].split_first_chunk() else { break };
+    let mut registered = ReservationState::default();
+    for host in report[header..].chunks_exact(size).take(count) {
+        let Some((key, _)) = host[key_offset..].split_first_chunk() else { break };
         let key = Key(u64::from_le_bytes(*key));
         registered.keys.push(key);
         if host[2] & 1 == 1 {
@@ -197,29 +197,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_report_of_nvme_names_keys_and_holder() {
-        for (extended, size, key_at) in [(false, 24, 16), (true, 64, 8)] {
+    fn nvme_report_yields_keys_and_holder() {
+        for (extended, size, key_offset) in [(false, 24, 16), (true, 64, 8)] {
             let mut report = vec![0; 4_096];
             report[5] = 2;
-            let head = if extended { 64 } else { 24 };
+            let header = if extended { 64 } else { 24 };
             for (number, key) in [0x11_u64, 0x22].into_iter().enumerate() {
-                let at = head + number * size;
+                let at = header + number * size;
                 report[at + 2] = u8::from(key == 0x22);
-                report[at + key_at..at + key_at + 8].copy_from_slice(&key.to_le_bytes());
+                report[at + key_offset..at + key_offset + 8].copy_from_slice(&key.to_le_bytes());
             }
-            let expected = Registered { keys: vec![Key(0x11), Key(0x22)], holder: Some(Key(0x22)) };
-            assert_eq!(read_report(&report, extended), expected, "extended: {extended}");
+            let expected = ReservationState { keys: vec![Key(0x11), Key(0x22)], holder: Some(Key(0x22)) };
+            assert_eq!(parse_nvme_report(&report, extended), expected, "extended: {extended}");
         }
     }
 
     #[test]
-    fn conflicts_of_both_kinds_of_disks_are_known_and_news_are_asked_past() {
+    fn conflicts_are_detected_and_unit_attentions_retried() {
         for conflict in [0x18, 0x4083] {
-            assert!(matches!(done(|| Ok(conflict)), Err(Refused::Conflict)));
+            assert!(matches!(with_retries(|| Ok(conflict)), Err(DeviceError::Conflict)));
         }
-        let mut answers = [0x0800_0002, 0].into_iter();
-        assert!(done(|| Ok(answers.next().unwrap_or(1))).is_ok());
-        assert!(matches!(done(|| Ok(2)), Err(Refused::Io(_))));
-        assert!(matches!(done(|| Err(Errno::OPNOTSUPP.into())), Err(Refused::Unsupported)));
+        let mut statuses = [0x0800_0002, 0].into_iter();
+        assert!(with_retries(|| Ok(statuses.next().unwrap_or(1))).is_ok());
+        assert!(matches!(with_retries(|| Ok(2)), Err(DeviceError::Io(_))));
+        assert!(matches!(with_retries(|| Err(Errno::OPNOTSUPP.into())), Err(DeviceError::Unsupported)));
     }
 }

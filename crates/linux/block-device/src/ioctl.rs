@@ -8,7 +8,7 @@ use std::io;
 use std::os::fd::AsRawFd;
 
 /// PR_WRITE_EXCLUSIVE_REG_ONLY.
-const TYPE: u32 = 3;
+const RESERVATION_TYPE: u32 = 3;
 /// PR_FL_IGNORE_KEY.
 const IGNORE_KEY: u32 = 1;
 /// BLKRRPART of `linux/fs.h`.
@@ -49,8 +49,8 @@ const fn write_request<T>(number: u64) -> u64 {
 /// returns.
 unsafe fn call<T>(device: &File, request: u64, argument: &mut T) -> io::Result<i32> {
     // SAFETY: the caller's promise.
-    let answer = unsafe { libc::ioctl(device.as_raw_fd(), request as libc::Ioctl, &raw mut *argument) };
-    if answer < 0 { Err(io::Error::last_os_error()) } else { Ok(answer) }
+    let result = unsafe { libc::ioctl(device.as_raw_fd(), request as libc::Ioctl, &raw mut *argument) };
+    if result < 0 { Err(io::Error::last_os_error()) } else { Ok(result) }
 }
 
 /// `replaces`: this path has a key already. NVMe has to be told, SCSI is not interested.
@@ -68,13 +68,13 @@ pub(crate) fn unregister(device: &File, key: Key) -> io::Result<i32> {
 }
 
 pub(crate) fn reserve(device: &File, key: Key) -> io::Result<i32> {
-    let mut argument = OneKey { own: key.0, how: TYPE, flags: 0 };
+    let mut argument = OneKey { own: key.0, how: RESERVATION_TYPE, flags: 0 };
     // SAFETY: as above.
     unsafe { call(device, write_request::<OneKey>(201), &mut argument) }
 }
 
 pub(crate) fn preempt_and_abort(device: &File, own: Key, other: Key) -> io::Result<i32> {
-    let mut argument = TwoKeys { own: own.0, other: other.0, how: TYPE, flags: 0 };
+    let mut argument = TwoKeys { own: own.0, other: other.0, how: RESERVATION_TYPE, flags: 0 };
     // SAFETY: as above.
     unsafe { call(device, write_request::<TwoKeys>(204), &mut argument) }
 }
@@ -192,8 +192,8 @@ struct NvmeCall {
 /// Has the disk write its reservation report into the buffer, whose length is a multiple of 4. `extended`: with long ids of hosts.
 pub(crate) fn nvme_report(device: &File, namespace: u32, extended: bool, buffer: &mut [u8]) -> io::Result<i32> {
     const RESERVATION_REPORT: u8 = 0x0E;
-    let words = [buffer.len() as u32 / 4 - 1, extended.into()];
-    nvme(device, namespace, RESERVATION_REPORT, words, buffer)
+    let dwords = [buffer.len() as u32 / 4 - 1, extended.into()];
+    nvme(device, namespace, RESERVATION_REPORT, dwords, buffer)
 }
 
 pub(crate) fn nvme_unregister(device: &File, namespace: u32, key: Key) -> io::Result<i32> {
@@ -206,7 +206,7 @@ pub(crate) fn nvme_unregister(device: &File, namespace: u32, key: Key) -> io::Re
 }
 
 /// `words`: the tenth and eleventh of the command.
-fn nvme(device: &File, namespace: u32, opcode: u8, words: [u32; 2], buffer: &mut [u8]) -> io::Result<i32> {
+fn nvme(device: &File, namespace: u32, opcode: u8, dwords: [u32; 2], buffer: &mut [u8]) -> io::Result<i32> {
     // NVME_IOCTL_IO_CMD: _IOWR('N', 0x43, struct nvme_passthru_cmd).
     const REQUEST: u64 = 3 << 30 | (size_of::<NvmeCall>() as u64) << 16 | (b'N' as u64) << 8 | 0x43;
     let mut argument = NvmeCall {
@@ -214,7 +214,7 @@ fn nvme(device: &File, namespace: u32, opcode: u8, words: [u32; 2], buffer: &mut
         namespace,
         data: buffer.as_mut_ptr().expose_provenance() as u64,
         data_bytes: buffer.len() as u32,
-        words_10_15: [words[0], words[1], 0, 0, 0, 0],
+        words_10_15: [dwords[0], dwords[1], 0, 0, 0, 0],
         timeout_ms: TIMEOUT_MS,
         ..NvmeCall::default()
     };
@@ -228,7 +228,7 @@ mod tests {
 
     /// As the headers of the kernel have them.
     #[test]
-    fn the_structures_have_the_size_of_those_in_c() {
+    fn struct_sizes_match_kernel_headers() {
         assert_eq!((size_of::<TwoKeys>(), size_of::<OneKey>(), size_of::<NvmeCall>()), (24, 16, 72));
         assert_eq!(write_request::<TwoKeys>(200), 0x4018_70C8);
         if cfg!(target_pointer_width = "64") {

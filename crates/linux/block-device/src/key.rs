@@ -11,27 +11,27 @@ use std::str::FromStr;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Key(pub u64);
 
-const MARK: u8 = b'Q';
+const PREFIX: u8 = b'Q';
 
 impl Key {
     pub fn new(node: NodeId, epoch: Epoch, resource: ResourceId) -> Key {
         // A cluster has 64 nodes at most. Of two owners with the same epoch here there were 65,535 others in between.
         let ([.., n1, n0], [.., e1, e0]) = (node.0.to_be_bytes(), epoch.0.to_be_bytes());
         let [r0, r1, r2, ..] = resource.0.0;
-        Key(u64::from_be_bytes([MARK, n1, n0, e1, e0, r0, r1, r2]))
+        Key(u64::from_be_bytes([PREFIX, n1, n0, e1, e0, r0, r1, r2]))
     }
 
     /// Whose it is, if it was made here.
     pub fn node(self) -> Option<NodeId> {
-        let [mark, n1, n0, ..] = self.0.to_be_bytes();
-        (mark == MARK).then(|| NodeId(u16::from_be_bytes([n1, n0]).into()))
+        let [prefix, n1, n0, ..] = self.0.to_be_bytes();
+        (prefix == PREFIX).then(|| NodeId(u16::from_be_bytes([n1, n0]).into()))
     }
 
     /// Whether an owner of the same resource has made both.
-    pub fn is_of_same_resource(self, other: Key) -> bool {
+    pub fn has_same_resource(self, other: Key) -> bool {
         let resource = |key: Key| {
-            let [mark, _, _, _, _, rest @ ..] = key.0.to_be_bytes();
-            (mark, rest)
+            let [prefix, _, _, _, _, rest @ ..] = key.0.to_be_bytes();
+            (prefix, rest)
         };
         resource(self) == resource(other)
     }
@@ -63,13 +63,13 @@ mod tests {
     use model::Guid;
 
     #[test]
-    fn a_key_tells_its_node_and_its_resource() {
+    fn key_encodes_node_and_resource() {
         let key = |node, epoch, resource| Key::new(NodeId(node), Epoch(epoch), ResourceId(Guid([resource; 16])));
         let own = key(3, 7, 0xab);
         assert_eq!(own.to_string(), "0x5100030007ababab");
         assert_eq!(own.to_string().parse(), Ok(own));
         assert_eq!(own.node(), Some(NodeId(3)));
-        assert!(own.is_of_same_resource(key(64, 9, 0xab)) && !own.is_of_same_resource(key(3, 7, 0xac)));
+        assert!(own.has_same_resource(key(64, 9, 0xab)) && !own.has_same_resource(key(3, 7, 0xac)));
         assert_ne!(own, key(3, 8, 0xab));
         assert_eq!(Key(0x0100_0000_0000_0000).node(), None);
     }

@@ -10,28 +10,28 @@
 //!
 //! Start reading at [`reservation`], then [`order`] (what the process can be asked) and `program`.
 
-mod block_device;
-pub mod blocks;
+mod blkid;
 mod containers;
-mod content;
 mod device;
+mod eligibility;
 mod ioctl;
 mod key;
-mod machine;
+mod mount_users;
 mod mounts;
-mod obstacle;
-pub mod order;
-pub mod program;
+pub mod operation;
 pub mod reservation;
-mod seen;
+mod scan;
+mod scsi_block;
+pub mod subcommand;
+mod sysfs;
 mod unmount;
-mod users;
+pub mod witness_blocks;
 
-pub use blocks::{AskedBlocks, Blocks};
-pub use content::FileSystem;
+pub use blkid::FileSystem;
 pub use key::Key;
-pub use machine::{Disk, Machine, Partition};
+pub use mount_users::of as users_of;
 pub use mounts::Mount;
-pub use order::{Ended, Order, Reserved};
-pub use seen::Seen;
-pub use users::of as users_of;
+pub use operation::{DiskExit, DiskOperation, ReleaseMode};
+pub use scan::ScannedDisk;
+pub use sysfs::{Disk, Machine, Partition};
+pub use witness_blocks::{Blocks, SubprocessBlocks};

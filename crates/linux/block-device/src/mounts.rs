@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Mount {
     /// As the kernel counts devices: `8:17`.
-    pub numbers: String,
+    pub major_minor: String,
     /// As it was given to `mount`: `/dev/sdb1`, `proc`.
     pub source: String,
     pub point: PathBuf,
@@ -30,17 +30,23 @@ pub(crate) fn at<'a>(mounts: &'a [Mount], point: &Path) -> Vec<&'a Mount> {
 }
 
 fn line(line: &str) -> Option<Mount> {
-    let (ahead, behind) = line.split_once(" - ")?;
-    let mut ahead = ahead.split(' ').skip(2);
-    let (numbers, _, point, options) = (ahead.next()?, ahead.next()?, ahead.next()?, ahead.next()?);
-    let mut behind = behind.split(' ').skip(1);
-    let (source, of_all) = (behind.next()?, behind.next().unwrap_or_default());
-    let is_read_only = [options, of_all].iter().any(|options| options.split(',').any(|option| option == "ro"));
-    Some(Mount { numbers: numbers.into(), source: unescaped(source), point: unescaped(point).into(), is_read_only })
+    let (mount_fields, fs_fields) = line.split_once(" - ")?;
+    let mut mount_fields = mount_fields.split(' ').skip(2);
+    let (major_minor, _, point, options) =
+        (mount_fields.next()?, mount_fields.next()?, mount_fields.next()?, mount_fields.next()?);
+    let mut fs_fields = fs_fields.split(' ').skip(1);
+    let (source, super_options) = (fs_fields.next()?, fs_fields.next().unwrap_or_default());
+    let is_read_only = [options, super_options].iter().any(|options| options.split(',').any(|option| option == "ro"));
+    Some(Mount {
+        major_minor: major_minor.into(),
+        source: unescape(source),
+        point: unescape(point).into(),
+        is_read_only,
+    })
 }
 
 /// Blanks and the like stand there as `\040`.
-fn unescaped(field: &str) -> String {
+fn unescape(field: &str) -> String {
     let mut parts = field.split('\\');
     let mut text = parts.next().unwrap_or_default().to_owned();
     for part in parts {
@@ -63,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn mounts_are_read_as_the_kernel_writes_them() {
+    fn parses_mountinfo() {
         let text = "36 25 8:17 / /srv/a\\040b rw,noatime shared:1 - xfs /dev/sdb1 rw,attr2\n\
                     37 25 8:18 / /srv/c rw - ext4 /dev/sdb2 ro,errors=remount-ro\n\
                     38 25 0:5 / /proc rw master:2 shared:3 - proc proc rw\nnonsense\n";

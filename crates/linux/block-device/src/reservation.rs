@@ -17,7 +17,7 @@ const STEPS_MAX: usize = 500;
 
 /// What a disk says about itself.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct Registered {
+pub struct ReservationState {
     /// A key stands there once for each path.
     pub keys: Vec<Key>,
     /// The key that holds the reservation.
@@ -26,7 +26,7 @@ pub struct Registered {
 
 /// Why a disk has not done what it was asked to do.
 #[derive(Debug)]
-pub enum Refused {
+pub enum DeviceError {
     /// The key is not registered (any more), or another one has the disk.
     Conflict,
     /// It takes no reservations.
@@ -34,32 +34,32 @@ pub enum Refused {
     Io(io::Error),
 }
 
-impl fmt::Display for Refused {
+impl fmt::Display for DeviceError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Refused::Conflict => f.write_str("another node has reserved it"),
-            Refused::Unsupported => f.write_str("it takes no reservations"),
-            Refused::Io(error) => error.fmt(f),
+            DeviceError::Conflict => f.write_str("another node has reserved it"),
+            DeviceError::Unsupported => f.write_str("it takes no reservations"),
+            DeviceError::Io(error) => error.fmt(f),
         }
     }
 }
 
 /// A path to a disk.
 pub trait Reservations {
-    fn read(&mut self) -> Result<Registered, Refused>;
+    fn read(&mut self) -> Result<ReservationState, DeviceError>;
     /// Replaces the key that this path had.
-    fn register(&mut self, own: Key) -> Result<(), Refused>;
-    fn unregister(&mut self, own: Key) -> Result<(), Refused>;
-    fn reserve(&mut self, own: Key) -> Result<(), Refused>;
+    fn register(&mut self, own: Key) -> Result<(), DeviceError>;
+    fn unregister(&mut self, own: Key) -> Result<(), DeviceError>;
+    fn reserve(&mut self, own: Key) -> Result<(), DeviceError>;
     /// Removes the other key, and aborts its commands. Removing the holder's key makes this one the holder.
-    fn preempt(&mut self, own: Key, other: Key) -> Result<(), Refused>;
+    fn preempt(&mut self, own: Key, other: Key) -> Result<(), DeviceError>;
     /// Removes every key and the reservation.
-    fn clear(&mut self, own: Key) -> Result<(), Refused>;
+    fn clear(&mut self, own: Key) -> Result<(), DeviceError>;
 }
 
 /// An owner that wants the disk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Taker {
+pub struct Claimant {
     pub key: Key,
     /// Also from keys that are not of the same resource: of another cluster, or another program.
     pub from_others: bool,
@@ -67,27 +67,27 @@ pub struct Taker {
 
 /// Why a disk was not taken.
 #[derive(Debug)]
-pub enum NotTaken {
+pub enum AcquireError {
     NoLease,
     /// A key is registered that is not of this resource.
-    OfOthers(Key),
-    Refused(Refused),
+    ReservedByOthers(Key),
+    Device(DeviceError),
 }
 
-impl From<Refused> for NotTaken {
-    fn from(refused: Refused) -> NotTaken {
-        NotTaken::Refused(refused)
+impl From<DeviceError> for AcquireError {
+    fn from(error: DeviceError) -> AcquireError {
+        AcquireError::Device(error)
     }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Progress {
-    Begun,
-    Taken,
+pub enum AcquireProgress {
+    InProgress,
+    Acquired,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Next {
+enum NextCommand {
     Register,
     Preempt(Key),
     Reserve,
@@ -95,53 +95,61 @@ enum Next {
 }
 
 /// What is next for a taker, as things are.
-fn next(registered: &Registered, taker: Taker) -> Result<Next, NotTaken> {
-    let own = taker.key;
-    let others = || registered.keys.iter().chain(&registered.holder).copied().filter(move |key| *key != own);
-    if let Some(stranger) = others().find(|key| !taker.from_others && !key.is_of_same_resource(own)) {
-        return Err(NotTaken::OfOthers(stranger));
+fn next(state: &ReservationState, claimant: Claimant) -> Result<NextCommand, AcquireError> {
+    let own = claimant.key;
+    let others = || state.keys.iter().chain(&state.holder).copied().filter(move |key| *key != own);
+    if let Some(foreign_key) = others().find(|key| !claimant.from_others && !key.has_same_resource(own)) {
+        return Err(AcquireError::ReservedByOthers(foreign_key));
     }
     Ok(match others().next() {
-        _ if !registered.keys.contains(&own) => Next::Register,
-        Some(other) => Next::Preempt(other),
-        None if registered.holder != Some(own) => Next::Reserve,
-        None => Next::Nothing,
+        _ if !state.keys.contains(&own) => NextCommand::Register,
+        Some(other) => NextCommand::Preempt(other),
+        None if state.holder != Some(own) => NextCommand::Reserve,
+        None => NextCommand::Nothing,
     })
 }
 
 /// One step on the way to having the disk alone.
-pub fn step(disk: &mut dyn Reservations, taker: Taker, has_lease: &dyn Fn() -> bool) -> Result<Progress, NotTaken> {
-    let next = next(&disk.read()?, taker)?;
+pub fn step(
+    disk: &mut dyn Reservations,
+    claimant: Claimant,
+    has_lease: &dyn Fn() -> bool,
+) -> Result<AcquireProgress, AcquireError> {
+    let next = next(&disk.read()?, claimant)?;
     if !has_lease() {
         // What stays registered does no harm: nothing of this node writes there, and the next owner removes it.
-        let _ = disk.unregister(taker.key);
-        return Err(NotTaken::NoLease);
+        let _ = disk.unregister(claimant.key);
+        return Err(AcquireError::NoLease);
     }
-    let done = match next {
-        Next::Register => disk.register(taker.key),
-        Next::Preempt(other) => disk.preempt(taker.key, other),
-        Next::Reserve => disk.reserve(taker.key),
-        Next::Nothing => return Ok(Progress::Taken),
+    let result = match next {
+        NextCommand::Register => disk.register(claimant.key),
+        NextCommand::Preempt(other) => disk.preempt(claimant.key, other),
+        NextCommand::Reserve => disk.reserve(claimant.key),
+        NextCommand::Nothing => return Ok(AcquireProgress::Acquired),
     };
-    match done {
+    match result {
         // Another one was faster: the next step sees what it has done.
-        Ok(()) | Err(Refused::Conflict) => Ok(Progress::Begun),
-        Err(refused) => Err(refused.into()),
+        Ok(()) | Err(DeviceError::Conflict) => Ok(AcquireProgress::InProgress),
+        Err(error) => Err(error.into()),
     }
 }
 
 /// Ends when this taker alone can write to the disk.
-pub fn take(disk: &mut dyn Reservations, taker: Taker, has_lease: &dyn Fn() -> bool) -> Result<(), NotTaken> {
+pub fn acquire(
+    disk: &mut dyn Reservations,
+    claimant: Claimant,
+    has_lease: &dyn Fn() -> bool,
+) -> Result<(), AcquireError> {
     for _ in 0..STEPS_MAX {
-        if step(disk, taker, has_lease)? == Progress::Taken {
+        if step(disk, claimant, has_lease)? == AcquireProgress::Acquired {
             return Ok(());
         }
     }
-    Err(Refused::Conflict.into())
+    Err(DeviceError::Conflict.into())
 }
 
 /// Gives the disk up. If another owner holds it, only this owner's key is removed.
-pub fn release(disk: &mut dyn Reservations, own: Key) -> Result<(), Refused> {
+pub fn release(disk: &mut dyn Reservations, own: Key) -> Result<(), DeviceError> {
     match disk.read()?.holder {
         Some(holder) if holder == own => disk.clear(own),
         _ => disk.unregister(own),
@@ -150,14 +158,14 @@ pub fn release(disk: &mut dyn Reservations, own: Key) -> Result<(), Refused> {
 
 /// Whether the disk is still this owner's. Keys that were registered since are removed: an earlier owner may have registered its own before it saw that
 /// its lease had ended.
-pub fn check(disk: &mut dyn Reservations, own: Key) -> Result<(), Refused> {
-    let registered = disk.read()?;
-    if registered.holder != Some(own) || !registered.keys.contains(&own) {
-        return Err(Refused::Conflict);
+pub fn check(disk: &mut dyn Reservations, own: Key) -> Result<(), DeviceError> {
+    let state = disk.read()?;
+    if state.holder != Some(own) || !state.keys.contains(&own) {
+        return Err(DeviceError::Conflict);
     }
-    registered.keys.into_iter().filter(|key| *key != own).try_for_each(|other| match disk.preempt(own, other) {
+    state.keys.into_iter().filter(|key| *key != own).try_for_each(|other| match disk.preempt(own, other) {
         // Gone by itself, or the next look shows who was faster.
-        Err(Refused::Conflict) => Ok(()),
-        done => done,
+        Err(DeviceError::Conflict) => Ok(()),
+        result => result,
     })
 }

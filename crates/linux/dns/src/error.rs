@@ -18,12 +18,12 @@ impl DnsError {
     }
 
     /// Whether no server answered: then other questions are not worth their time.
-    pub fn is_silence(&self) -> bool {
+    pub fn is_unreachable(&self) -> bool {
         matches!(self.code, Win32Code::ERROR_TIMEOUT | Win32Code::ERROR_NETWORK_NOT_AVAILABLE)
     }
 
     /// The server has understood the question, and says no.
-    pub(crate) fn refused(code: ResponseCode, zone: &str) -> DnsError {
+    pub(crate) fn from_response_code(code: ResponseCode, zone: &str) -> DnsError {
         let (code, message) = match code {
             ResponseCode::Refused => {
                 let message = format!(
@@ -55,7 +55,7 @@ impl DnsError {
     }
 
     /// The server does not accept the signature.
-    pub(crate) fn of_key(error: TsigError, key: &str) -> DnsError {
+    pub(crate) fn from_tsig_error(error: TsigError, key: &str) -> DnsError {
         let (code, message) = match error {
             TsigError::BadKey => (
                 Win32Code::DNS_ERROR_RCODE_BADKEY,

@@ -3,17 +3,17 @@
 //! A name belongs to the one that made it, by a record of its own beside the addresses ([`owner`], RFC 4701 and 4703): what others have
 //! registered is never replaced and never removed.
 //!
-//! Never here: when a name is registered, and with which addresses. Start reading at [`Zone::replace`], then `update`, then `server`.
+//! Never here: when a name is registered, and with which addresses. Start reading at [`Zone::reconcile`], then `update`, then `server`.
 
+mod client;
 mod error;
+#[cfg(feature = "fake")]
+pub mod fake;
 mod owner;
-mod server;
-#[cfg(feature = "stand-in")]
-pub mod stand_in;
+mod reconcile;
 mod update;
-mod wanted;
 
+pub use client::{Key, NameServer, Zone};
 pub use error::DnsError;
 pub use owner::Owner;
-pub use server::{Key, NameServer, Zone};
-pub use wanted::{Registered, Wanted};
+pub use reconcile::{DesiredRecords, ReconcileOutcome};

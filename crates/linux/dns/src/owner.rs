@@ -8,10 +8,10 @@ use ring::digest::{SHA256, digest};
 /// The type of the record.
 pub(crate) const DHCID: RecordType = RecordType::Unknown(49);
 /// What the digest is made of: a DUID (RFC 4701 3.3), and that made of a UUID (RFC 6355).
-const OF_DUID: [u8; 2] = [0, 2];
-const UUID: [u8; 2] = [0, 4];
+const IDENTIFIER_DUID: [u8; 2] = [0, 2];
+const DUID_UUID: [u8; 2] = [0, 4];
 /// SHA-256 (RFC 4701 3.4).
-const DIGEST: u8 = 1;
+const DIGEST_SHA256: u8 = 1;
 
 /// The id of the resource that a name belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -19,14 +19,14 @@ pub struct Owner(pub [u8; 16]);
 
 impl Owner {
     /// What stands in the DNS beside the addresses of the name.
-    pub(crate) fn mark(self, name: &Name) -> RData {
-        let mut identity = [&UUID[..], &self.0].concat();
+    pub(crate) fn dhcid(self, name: &Name) -> RData {
+        let mut identity = [&DUID_UUID[..], &self.0].concat();
         for label in name.to_lowercase().iter() {
             identity.push(u8::try_from(label.len()).expect("a label has at most 63 bytes"));
             identity.extend_from_slice(label);
         }
         identity.push(0);
-        let data = [&OF_DUID[..], &[DIGEST], digest(&SHA256, &identity).as_ref()].concat();
+        let data = [&IDENTIFIER_DUID[..], &[DIGEST_SHA256], digest(&SHA256, &identity).as_ref()].concat();
         RData::Unknown { code: DHCID, rdata: NULL::with(data) }
     }
 }
@@ -36,13 +36,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_mark_is_of_one_owner_and_one_name() {
+    fn dhcid_depends_on_owner_and_name() {
         let name = |text: &str| Name::from_ascii(text).unwrap();
-        let mark = |owner: u8, text: &str| Owner([owner; 16]).mark(&name(text));
-        assert_eq!(mark(1, "shop.example.org."), mark(1, "SHOP.example.org."));
-        assert_ne!(mark(1, "shop.example.org."), mark(2, "shop.example.org."));
-        assert_ne!(mark(1, "shop.example.org."), mark(1, "shop2.example.org."));
-        let RData::Unknown { rdata, .. } = mark(1, "shop.example.org.") else { panic!("of no type that is known") };
+        let dhcid = |owner: u8, text: &str| Owner([owner; 16]).dhcid(&name(text));
+        assert_eq!(dhcid(1, "shop.example.org."), dhcid(1, "SHOP.example.org."));
+        assert_ne!(dhcid(1, "shop.example.org."), dhcid(2, "shop.example.org."));
+        assert_ne!(dhcid(1, "shop.example.org."), dhcid(1, "shop2.example.org."));
+        let RData::Unknown { rdata, .. } = dhcid(1, "shop.example.org.") else { panic!("of no type that is known") };
         assert_eq!((rdata.anything.len(), &rdata.anything[..3]), (35, &[0, 2, 1][..]));
     }
 }

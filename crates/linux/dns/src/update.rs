@@ -1,8 +1,8 @@
 //! The updates: each says first what has to be in the zone, and is done as a whole or not at all (RFC 2136 2.4, 3.2).
 
+use crate::client::{Zone, display_name, parse};
 use crate::error::DnsError;
 use crate::owner::{DHCID, Owner};
-use crate::server::{Zone, parse, shown};
 use hickory_proto::op::{Message, OpCode, Query, ResponseCode, UpdateMessage};
 use hickory_proto::rr::rdata::{A, AAAA, PTR};
 use hickory_proto::rr::{DNSClass, Name, RData, Record, RecordType};
@@ -10,13 +10,13 @@ use model::Win32Code;
 use std::net::{IpAddr, Ipv4Addr};
 
 /// What a test registers for a moment: an address for documentation (RFC 5737).
-const NOBODY: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
-const ADDRESSES: [RecordType; 2] = [RecordType::A, RecordType::AAAA];
+const TEST_ADDRESS: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
+const ADDRESS_RECORD_TYPES: [RecordType; 2] = [RecordType::A, RecordType::AAAA];
 
 /// What has to be there, and what is to be done then.
 #[derive(Default)]
 struct Update {
-    conditions: Vec<Record>,
+    prerequisites: Vec<Record>,
     changes: Vec<Record>,
 }
 
@@ -24,72 +24,79 @@ impl Zone {
     /// Gives the name these addresses and no others. Refused with DNS_ERROR_RECORD_ALREADY_EXISTS when another owner has it with others.
     pub async fn register(&self, name: &str, owner: Owner, addresses: &[IpAddr], ttl_s: u32) -> Result<(), DnsError> {
         let name = self.name_in_zone(name)?;
-        let mark = owner.mark(&name);
-        let has_own = present(&name, mark.clone());
-        let nothing = [RecordType::CNAME, DHCID].map(|of_type| absent(&name, of_type));
-        let no_addresses = ADDRESSES.map(|of_type| absent(&name, of_type));
+        let dhcid = owner.dhcid(&name);
+        let is_owned = present(&name, dhcid.clone());
+        let unowned = [RecordType::CNAME, DHCID].map(|record_type| absent(&name, record_type));
+        let no_addresses = ADDRESS_RECORD_TYPES.map(|record_type| absent(&name, record_type));
         // As an administrator may have written them by hand.
-        let the_same = ADDRESSES.iter().flat_map(|of_type| {
-            let wanted = addresses.iter().map(|address| data(*address)).filter(|data| data.record_type() == *of_type);
-            let wanted: Vec<Record> = wanted.map(|data| present(&name, data)).collect();
-            if wanted.is_empty() { vec![absent(&name, *of_type)] } else { wanted }
+        let same_addresses = ADDRESS_RECORD_TYPES.iter().flat_map(|record_type| {
+            let desired = addresses
+                .iter()
+                .map(|address| address_rdata(*address))
+                .filter(|data| data.record_type() == *record_type);
+            let desired: Vec<Record> = desired.map(|data| present(&name, data)).collect();
+            if desired.is_empty() { vec![absent(&name, *record_type)] } else { desired }
         });
-        let known = [
-            vec![has_own],
-            nothing.iter().cloned().chain(no_addresses).collect(),
-            nothing.iter().cloned().chain(the_same).collect(),
+        let alternatives = [
+            vec![is_owned],
+            unowned.iter().cloned().chain(no_addresses).collect(),
+            unowned.iter().cloned().chain(same_addresses).collect(),
         ];
-        let mut changes: Vec<Record> = ADDRESSES.iter().map(|of_type| removed(&name, *of_type)).collect();
-        changes.extend(addresses.iter().map(|address| Record::from_rdata(name.clone(), ttl_s, data(*address))));
-        changes.push(Record::from_rdata(name.clone(), ttl_s, mark));
-        for conditions in known {
-            if self.update(&self.name, Update { conditions, changes: changes.clone() }).await? {
+        let mut changes: Vec<Record> =
+            ADDRESS_RECORD_TYPES.iter().map(|record_type| delete_all(&name, *record_type)).collect();
+        changes
+            .extend(addresses.iter().map(|address| Record::from_rdata(name.clone(), ttl_s, address_rdata(*address))));
+        changes.push(Record::from_rdata(name.clone(), ttl_s, dhcid));
+        for prerequisites in alternatives {
+            if self.update(&self.name, Update { prerequisites, changes: changes.clone() }).await? {
                 return Ok(());
             }
         }
-        let message = format!("{} is in the zone already, with records that this cluster did not make", shown(&name));
+        let message =
+            format!("{} is in the zone already, with records that this cluster did not make", display_name(&name));
         Err(DnsError::new(Win32Code::DNS_ERROR_RECORD_ALREADY_EXISTS, message))
     }
 
     /// Removes what [`Zone::register`] has made for the owner; nothing of other owners.
     pub async fn remove(&self, name: &str, owner: Owner) -> Result<(), DnsError> {
         let name = self.name_in_zone(name)?;
-        let conditions = vec![present(&name, owner.mark(&name))];
-        let changes = ADDRESSES.into_iter().chain([DHCID]).map(|of_type| removed(&name, of_type)).collect();
-        self.update(&self.name, Update { conditions, changes }).await.map(drop)
+        let prerequisites = vec![present(&name, owner.dhcid(&name))];
+        let changes =
+            ADDRESS_RECORD_TYPES.into_iter().chain([DHCID]).map(|record_type| delete_all(&name, record_type)).collect();
+        self.update(&self.name, Update { prerequisites, changes }).await.map(drop)
     }
 
     /// Whether the name could be in the zone.
-    pub fn holds(&self, name: &str) -> bool {
+    pub fn contains(&self, name: &str) -> bool {
         self.name_in_zone(name).is_ok()
     }
 
     /// The name of an address, in the zone of the same server that has it.
     pub async fn register_reverse(&self, address: IpAddr, name: &str, ttl_s: u32) -> Result<(), DnsError> {
-        let reverse = reverse_of(address);
+        let reverse = reverse_name(address);
         let zone = self.zone_of(&reverse).await?.ok_or_else(|| {
             let message = format!("the server has no zone for the names of addresses such as {address}");
             DnsError::new(Win32Code::DNS_ERROR_RCODE_NOTZONE, message)
         })?;
         let added = Record::from_rdata(reverse.clone(), ttl_s, RData::PTR(PTR(parse(name)?)));
-        let changes = vec![removed(&reverse, RecordType::PTR), added];
+        let changes = vec![delete_all(&reverse, RecordType::PTR), added];
         self.update(&zone, Update { changes, ..Update::default() }).await.map(drop)
     }
 
     /// Removes the name of an address if it is this one.
     pub async fn remove_reverse(&self, address: IpAddr, name: &str) -> Result<(), DnsError> {
-        let reverse = reverse_of(address);
+        let reverse = reverse_name(address);
         // A server without its zone has nothing of it.
         let Some(zone) = self.zone_of(&reverse).await? else { return Ok(()) };
-        let mut gone = Record::from_rdata(reverse, 0, RData::PTR(PTR(parse(name)?)));
-        gone.dns_class = DNSClass::NONE;
-        self.update(&zone, Update { changes: vec![gone], ..Update::default() }).await.map(drop)
+        let mut deletion = Record::from_rdata(reverse, 0, RData::PTR(PTR(parse(name)?)));
+        deletion.dns_class = DNSClass::NONE;
+        self.update(&zone, Update { changes: vec![deletion], ..Update::default() }).await.map(drop)
     }
 
     /// Makes a name and removes it again.
     pub async fn try_update(&self, label: &str) -> Result<(), DnsError> {
         let (name, owner) = (format!("{label}.{}", self.name), Owner([0; 16]));
-        self.register(&name, owner, &[NOBODY], 0).await?;
+        self.register(&name, owner, &[TEST_ADDRESS], 0).await?;
         self.remove(&name, owner).await
     }
 
@@ -98,7 +105,7 @@ impl Zone {
         if self.name.zone_of(&name) && name != self.name {
             return Ok(name);
         }
-        let message = format!("{} is not in the zone {}", shown(&name), shown(&self.name));
+        let message = format!("{} is not in the zone {}", display_name(&name), display_name(&self.name));
         Err(DnsError::new(Win32Code::DNS_ERROR_RCODE_NOTZONE, message))
     }
 
@@ -107,26 +114,26 @@ impl Zone {
         let mut message = Message::query();
         message.metadata.op_code = OpCode::Update;
         message.add_zone(Query::query(zone.clone(), RecordType::SOA));
-        message.add_pre_requisites(update.conditions);
+        message.add_pre_requisites(update.prerequisites);
         message.add_updates(update.changes);
-        match self.ask(message).await?.response_code {
+        match self.send(message).await?.response_code {
             ResponseCode::NoError => Ok(true),
             ResponseCode::NXDomain | ResponseCode::YXDomain | ResponseCode::NXRRSet | ResponseCode::YXRRSet => {
                 Ok(false)
             }
-            other => Err(DnsError::refused(other, &shown(zone))),
+            other => Err(DnsError::from_response_code(other, &display_name(zone))),
         }
     }
 }
 
 /// Where the name of an address is.
-fn reverse_of(address: IpAddr) -> Name {
+fn reverse_name(address: IpAddr) -> Name {
     let mut reverse = Name::from(address);
     reverse.set_fqdn(true);
     reverse
 }
 
-fn data(address: IpAddr) -> RData {
+fn address_rdata(address: IpAddr) -> RData {
     match address {
         IpAddr::V4(address) => RData::A(A(address)),
         IpAddr::V6(address) => RData::AAAA(AAAA(address)),
@@ -139,15 +146,15 @@ fn present(name: &Name, data: RData) -> Record {
 }
 
 /// No record of the type (RFC 2136 2.4.3).
-fn absent(name: &Name, of_type: RecordType) -> Record {
-    let mut record = Record::update0(name.clone(), 0, of_type);
+fn absent(name: &Name, record_type: RecordType) -> Record {
+    let mut record = Record::update0(name.clone(), 0, record_type);
     record.dns_class = DNSClass::NONE;
     record
 }
 
 /// All records of the type are deleted (RFC 2136 2.5.2).
-fn removed(name: &Name, of_type: RecordType) -> Record {
-    let mut record = Record::update0(name.clone(), 0, of_type);
+fn delete_all(name: &Name, record_type: RecordType) -> Record {
+    let mut record = Record::update0(name.clone(), 0, record_type);
     record.dns_class = DNSClass::ANY;
     record
 }

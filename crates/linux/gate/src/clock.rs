@@ -11,10 +11,10 @@ pub fn boot_now() -> BootTime {
 }
 
 /// Whether this process has another boot clock than the kernel: in a time namespace with an offset (`time_namespaces(7)`).
-pub fn is_shifted() -> bool {
+pub fn has_time_namespace_offset() -> bool {
     let offsets = std::fs::read_to_string("/proc/self/timens_offsets").unwrap_or_default();
     offsets.lines().any(|line| {
-        let mut words = line.split_whitespace();
-        words.next() == Some("boottime") && words.any(|offset| offset != "0")
+        let mut fields = line.split_whitespace();
+        fields.next() == Some("boottime") && fields.any(|offset| offset != "0")
     })
 }

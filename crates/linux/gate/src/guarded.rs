@@ -6,19 +6,19 @@ use std::net::IpAddr;
 
 /// What the program remembers. The kernel has its own record, and only that one counts for packets.
 #[derive(Default)]
-pub struct Guarded {
+pub struct GuardedAddresses {
     /// The value says whether `open_until` opens it.
     addresses: BTreeMap<IpAddr, bool>,
 }
 
-impl Guarded {
+impl GuardedAddresses {
     /// The address in its one form, if it may be guarded and is not.
     pub fn check_new(&self, address: IpAddr) -> io::Result<IpAddr> {
         let address = address.to_canonical();
         let broadcast = matches!(address, IpAddr::V4(v4) if v4.is_broadcast());
         if address.is_unspecified() || address.is_multicast() || address.is_loopback() || broadcast {
-            let what = format!("{address} is not an address that a client reaches over a network");
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, what));
+            let message = format!("{address} is not an address that a client reaches over a network");
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
         if self.addresses.contains_key(&address) {
             return Err(io::Error::new(io::ErrorKind::AlreadyExists, format!("{address} is guarded already")));
@@ -27,7 +27,7 @@ impl Guarded {
     }
 
     /// The address in its one form, if it is guarded.
-    pub fn check_known(&self, address: IpAddr) -> io::Result<IpAddr> {
+    pub fn check_guarded(&self, address: IpAddr) -> io::Result<IpAddr> {
         let address = address.to_canonical();
         if self.addresses.contains_key(&address) {
             return Ok(address);
@@ -40,13 +40,13 @@ impl Guarded {
     }
 
     pub fn shut(&mut self, address: IpAddr) {
-        if let Some(renewed) = self.addresses.get_mut(&address) {
-            *renewed = false;
+        if let Some(renewable) = self.addresses.get_mut(&address) {
+            *renewable = false;
         }
     }
 
     pub fn shut_all(&mut self) {
-        self.addresses.values_mut().for_each(|renewed| *renewed = false);
+        self.addresses.values_mut().for_each(|renewable| *renewable = false);
     }
 
     pub fn remove(&mut self, address: IpAddr) {
@@ -54,7 +54,7 @@ impl Guarded {
     }
 
     /// What `open_until` opens.
-    pub fn renewed(&self) -> impl Iterator<Item = IpAddr> + '_ {
-        self.addresses.iter().filter(|(_, renewed)| **renewed).map(|(address, _)| *address)
+    pub fn renewable(&self) -> impl Iterator<Item = IpAddr> + '_ {
+        self.addresses.iter().filter(|(_, renewable)| **renewable).map(|(address, _)| *address)
     }
 }

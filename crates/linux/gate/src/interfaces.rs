@@ -15,21 +15,21 @@ pub struct Interface {
 
 /// The indexes of interfaces that packets are filtered at.
 #[derive(Default)]
-pub struct Attached(BTreeSet<u32>);
+pub struct AttachedInterfaces(BTreeSet<u32>);
 
 /// What has to change for the right interfaces to be filtered.
-pub struct Changes {
+pub struct InterfaceChanges {
     pub attach: Vec<Interface>,
     pub keep: Vec<Interface>,
     pub detach: Vec<Interface>,
 }
 
-impl Attached {
+impl AttachedInterfaces {
     /// Looks at the interfaces that there are now. Those that have gone took their filters with them.
-    pub fn changes(&mut self) -> io::Result<Changes> {
+    pub fn changes(&mut self) -> io::Result<InterfaceChanges> {
         let present = list()?;
         self.0.retain(|index| present.iter().any(|(interface, _)| interface.index == *index));
-        let mut changes = Changes { attach: Vec::new(), keep: Vec::new(), detach: Vec::new() };
+        let mut changes = InterfaceChanges { attach: Vec::new(), keep: Vec::new(), detach: Vec::new() };
         for (interface, filtered) in present {
             match (filtered, self.0.contains(&interface.index)) {
                 (true, false) => changes.attach.push(interface),
@@ -56,23 +56,23 @@ impl Attached {
 pub fn list() -> io::Result<Vec<(Interface, bool)>> {
     let all = Netlink::open()?.dump(RouteNetlinkMessage::GetLink(LinkMessage::default()))?;
     let links = all.iter().filter_map(|message| match message {
-        RouteNetlinkMessage::NewLink(link) => read(link),
+        RouteNetlinkMessage::NewLink(link) => parse_link(link),
         _ => None,
     });
     Ok(links.collect())
 }
 
-fn read(link: &LinkMessage) -> Option<(Interface, bool)> {
+fn parse_link(link: &LinkMessage) -> Option<(Interface, bool)> {
     let mut name = None;
-    let mut belongs = false;
-    let mut routes_itself = false;
+    let mut is_port = false;
+    let mut is_vrf_member = false;
     for attribute in &link.attributes {
         match attribute {
             LinkAttribute::IfName(text) => name = Some(text.clone()),
-            LinkAttribute::Controller(upper) => belongs = *upper != 0,
+            LinkAttribute::Controller(controller) => is_port = *controller != 0,
             // An interface of a VRF has addresses and sees its packets itself.
             LinkAttribute::LinkInfo(infos) => {
-                routes_itself = infos.iter().any(|info| matches!(info, LinkInfo::PortKind(InfoPortKind::Vrf)));
+                is_vrf_member = infos.iter().any(|info| matches!(info, LinkInfo::PortKind(InfoPortKind::Vrf)));
             }
             _ => {}
         }
@@ -80,11 +80,11 @@ fn read(link: &LinkMessage) -> Option<(Interface, bool)> {
     if link.header.flags.contains(LinkFlags::Loopback) {
         return None;
     }
-    let filtered = !belongs || routes_itself;
+    let filtered = !is_port || is_vrf_member;
     name.map(|name| (Interface { index: link.header.index, name }, filtered))
 }
 
 /// Whether the interface that was asked for is not there (any more).
 pub fn is_gone(error: &io::Error) -> bool {
-    [Errno::NODEV, Errno::NXIO].iter().any(|gone| error.raw_os_error() == Some(gone.raw_os_error()))
+    [Errno::NODEV, Errno::NXIO].iter().any(|errno| error.raw_os_error() == Some(errno.raw_os_error()))
 }

@@ -3,7 +3,7 @@
 //! What this crate is: the last line against an address that two machines serve. The caller guards an address, then adds it to the
 //! machine, then says again and again until when it may be used. After the deadline the kernel drops every packet to it or from
 //! it (IPv4, IPv6, ARP, neighbour discovery), whatever user space does: stopped, killed or mad. Nothing here ends when the
-//! program ends; [`remove_remains`] is how a later life gets rid of it.
+//! program ends; [`remove_leftovers`] is how a later life gets rid of it.
 //!
 //! What it must never do: open anything beyond a deadline that the caller gave, open an address that was only just guarded,
 //! decide who may have an address. It knows no lease and no cluster.
@@ -73,49 +73,50 @@ pub trait Gate: Send {
 }
 
 /// The strict form where the kernel allows it, else the nftables form; `wanted` forces one. At a node's start remove what addresses an
-/// earlier life left on the machine and call [`remove_remains`] before this. `AlreadyExists`: that was not done, or another process
+/// earlier life left on the machine and call [`remove_leftovers`] before this. `AlreadyExists`: that was not done, or another process
 /// has the name. Any other error says for each form what is missing.
-pub fn create(name: &GateName, wanted: Option<Form>) -> io::Result<Box<dyn Gate>> {
-    prepare(name).create(wanted)
+pub fn create(name: &GateName, forced: Option<Form>) -> io::Result<Box<dyn Gate>> {
+    prepare(name).create(forced)
 }
 
 /// What takes long about making a gate, done before there is one.
 pub struct Prepared {
     name: GateName,
-    loaded: io::Result<strict::Loaded>,
+    loaded: io::Result<strict::LoadedPrograms>,
 }
 
 /// Changes nothing that others can see, and needs no right: without it [`Prepared::create`] says so.
 pub fn prepare(name: &GateName) -> Prepared {
-    Prepared { name: name.clone(), loaded: strict::Loaded::load(name) }
+    Prepared { name: name.clone(), loaded: strict::LoadedPrograms::load(name) }
 }
 
 impl Prepared {
     /// As [`create`], at once.
-    pub fn create(self, wanted: Option<Form>) -> io::Result<Box<dyn Gate>> {
-        self.create_observed(wanted, || {})
+    pub fn create(self, forced: Option<Form>) -> io::Result<Box<dyn Gate>> {
+        self.create_with_hook(forced, || {})
     }
 
     /// [`Prepared::create`], with a function that is called in each renewal when its time is computed and nothing is sent yet:
     /// tests freeze the process there.
     #[doc(hidden)]
-    pub fn create_observed(self, wanted: Option<Form>, before_sending: fn()) -> io::Result<Box<dyn Gate>> {
+    pub fn create_with_hook(self, forced: Option<Form>, before_sending: fn()) -> io::Result<Box<dyn Gate>> {
         let Prepared { name, loaded } = self;
         let strict = || {
             let gate = strict::Strict::create(&name, loaded?, before_sending)?;
             Ok::<_, io::Error>(Box::new(gate) as Box<dyn Gate>)
         };
         let nftables = || nftables::Nftables::create(&name, before_sending).map(|gate| Box::new(gate) as Box<dyn Gate>);
-        match wanted {
+        match forced {
             Some(Form::Strict) => strict(),
             Some(Form::Nftables) => nftables(),
-            None => strict().or_else(|first| {
-                if first.kind() == io::ErrorKind::AlreadyExists {
-                    return Err(first);
+            None => strict().or_else(|strict_error| {
+                if strict_error.kind() == io::ErrorKind::AlreadyExists {
+                    return Err(strict_error);
                 }
-                nftables().map_err(|second| {
-                    let what = format!("no gate can be made. Strict form: {first}. nftables form: {second}");
-                    io::Error::new(second.kind(), what)
+                nftables().map_err(|nftables_error| {
+                    let message =
+                        format!("no gate can be made. Strict form: {strict_error}. nftables form: {nftables_error}");
+                    io::Error::new(nftables_error.kind(), message)
                 })
             }),
         }
@@ -124,8 +125,8 @@ impl Prepared {
 
 /// Removes every table, filter and program of that name. What they guarded is reachable afterwards: remove those addresses from the
 /// machine first. Nothing there is fine, also without the permission to look. `PermissionDenied`: they belong to a process that lives.
-pub fn remove_remains(name: &GateName) -> io::Result<()> {
-    let strict = strict::remove_remains(name);
-    nftables::remove_remains(name)?;
+pub fn remove_leftovers(name: &GateName) -> io::Result<()> {
+    let strict = strict::remove_leftovers(name);
+    nftables::remove_leftovers(name)?;
     strict
 }

@@ -3,7 +3,7 @@
 use std::io;
 
 /// What the name of every program begins with.
-const PROGRAM: &str = "qg";
+const PROGRAM_PREFIX: &str = "qg";
 
 /// 12 lower-case hexadecimal digits, derived by the caller from the node's state folder: two nodes in one namespace do not touch each
 /// other's gates, and a later life of a node finds what an earlier one left without having written it down.
@@ -17,8 +17,9 @@ impl GateName {
     pub fn new(digits: &str) -> io::Result<GateName> {
         let lower_hex = |byte: u8| byte.is_ascii_digit() || (b'a'..=b'f').contains(&byte);
         if digits.len() != GateName::LENGTH || !digits.bytes().all(lower_hex) {
-            let what = format!("a gate's name is {} lower-case hexadecimal digits, not {digits:?}", GateName::LENGTH);
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, what));
+            let message =
+                format!("a gate's name is {} lower-case hexadecimal digits, not {digits:?}", GateName::LENGTH);
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
         Ok(GateName(digits.to_string()))
     }
@@ -29,19 +30,19 @@ impl GateName {
     }
 
     /// Its last eight digits as a number that is not 0: the handle of the filters, which says whose they are.
-    pub fn number(&self) -> u32 {
+    pub fn filter_handle(&self) -> u32 {
         u32::from_str_radix(&self.0[GateName::LENGTH - 8..], 16).unwrap_or(0).max(1)
     }
 
     /// Of the programs and filters (`tc filter show dev eth0 ingress`), and a letter for the direction; the kernel keeps 15
     /// characters.
     pub fn program(&self) -> String {
-        format!("{PROGRAM}{}", self.0)
+        format!("{PROGRAM_PREFIX}{}", self.0)
     }
 
     /// Whether a program of this name belongs to the gates of some node.
     pub fn is_program(name: &str) -> bool {
-        let digits = name.strip_prefix(PROGRAM).and_then(|rest| rest.get(..GateName::LENGTH));
+        let digits = name.strip_prefix(PROGRAM_PREFIX).and_then(|rest| rest.get(..GateName::LENGTH));
         digits.is_some_and(|digits| GateName::new(digits).is_ok())
     }
 }
@@ -51,11 +52,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_twelve_lower_case_digits_are_a_name() {
+    fn name_must_be_twelve_lower_case_hex_digits() {
         assert_eq!(GateName::new("0123456789af").expect("a name").table(), "quorate-0123456789af");
         assert!(GateName::new("0123456789af").expect("a name").program().len() < 15);
-        for wrong in ["", "0123456789a", "0123456789aff", "0123456789aF", "0123456789ag", "../../../../"] {
-            assert_eq!(GateName::new(wrong).expect_err("no name").kind(), io::ErrorKind::InvalidInput, "{wrong}");
+        for invalid in ["", "0123456789a", "0123456789aff", "0123456789aF", "0123456789ag", "../../../../"] {
+            assert_eq!(GateName::new(invalid).expect_err("no name").kind(), io::ErrorKind::InvalidInput, "{invalid}");
         }
     }
 }

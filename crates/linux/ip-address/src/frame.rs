@@ -3,16 +3,16 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-pub(crate) type Hardware = [u8; 6];
+pub(crate) type MacAddress = [u8; 6];
 
 pub(crate) const ETHERTYPE_IPV4: u16 = 0x0800;
 pub(crate) const ETHERTYPE_ARP: u16 = 0x0806;
 pub(crate) const ETHERTYPE_IPV6: u16 = 0x86DD;
 
-pub(crate) const BROADCAST: Hardware = [0xFF; 6];
+pub(crate) const BROADCAST: MacAddress = [0xFF; 6];
 /// ff02::1, all nodes (RFC 4861 4.4), and where its frames go (RFC 2464 7).
 const ALL_NODES: Ipv6Addr = Ipv6Addr::new(0xFF02, 0, 0, 0, 0, 0, 0, 1);
-const ALL_NODES_HARDWARE: Hardware = [0x33, 0x33, 0, 0, 0, 1];
+const ALL_NODES_MAC: MacAddress = [0x33, 0x33, 0, 0, 0, 1];
 
 const ARP_REQUEST: u16 = 1;
 const ARP_REPLY: u16 = 2;
@@ -24,7 +24,7 @@ const OVERRIDE: u8 = 0x20;
 
 /// What a frame on the wire says about an address.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Said {
+pub(crate) enum AddressClaim {
     /// This machine has it.
     Has(IpAddr),
     /// Asks whether the address is in use, in order to take it.
@@ -32,38 +32,36 @@ pub(crate) enum Said {
 }
 
 /// "Who has this address?", without claiming it.
-pub(crate) fn probe(hardware: Hardware, address: IpAddr) -> Vec<u8> {
+pub(crate) fn probe(mac: MacAddress, address: IpAddr) -> Vec<u8> {
     match address {
-        IpAddr::V4(address) => arp(hardware, ARP_REQUEST, Ipv4Addr::UNSPECIFIED, address),
+        IpAddr::V4(address) => arp(mac, ARP_REQUEST, Ipv4Addr::UNSPECIFIED, address),
         IpAddr::V6(address) => {
-            let last = address.octets();
-            let [.., a, b, c] = last;
+            let octets = address.octets();
+            let [.., a, b, c] = octets;
             let group = Ipv6Addr::new(0xFF02, 0, 0, 0, 0, 1, 0xFF00 | u16::from(a), u16::from(b) << 8 | u16::from(c));
             let mut body = vec![NEIGHBOUR_SOLICITATION, 0, 0, 0, 0, 0, 0, 0];
-            body.extend_from_slice(&last);
-            neighbour(hardware, [0x33, 0x33, 0xFF, a, b, c], Ipv6Addr::UNSPECIFIED, group, body)
+            body.extend_from_slice(&octets);
+            neighbour_discovery(mac, [0x33, 0x33, 0xFF, a, b, c], Ipv6Addr::UNSPECIFIED, group, body)
         }
     }
 }
 
 /// "I have this address now", to all neighbours. In both forms of ARP, because some listen to one only (RFC 5227 3).
-pub(crate) fn announcements(hardware: Hardware, address: IpAddr) -> Vec<Vec<u8>> {
+pub(crate) fn announcements(mac: MacAddress, address: IpAddr) -> Vec<Vec<u8>> {
     match address {
-        IpAddr::V4(address) => {
-            [ARP_REQUEST, ARP_REPLY].map(|operation| arp(hardware, operation, address, address)).into()
-        }
+        IpAddr::V4(address) => [ARP_REQUEST, ARP_REPLY].map(|operation| arp(mac, operation, address, address)).into(),
         IpAddr::V6(address) => {
             let mut body = vec![NEIGHBOUR_ADVERTISEMENT, 0, 0, 0, OVERRIDE, 0, 0, 0];
             body.extend_from_slice(&address.octets());
             // Target link-layer address: type 2, in units of 8 bytes (RFC 4861 4.6.1).
             body.extend_from_slice(&[2, 1]);
-            body.extend_from_slice(&hardware);
-            vec![neighbour(hardware, ALL_NODES_HARDWARE, address, ALL_NODES, body)]
+            body.extend_from_slice(&mac);
+            vec![neighbour_discovery(mac, ALL_NODES_MAC, address, ALL_NODES, body)]
         }
     }
 }
 
-pub(crate) fn ethernet(destination: Hardware, source: Hardware, ethertype: u16) -> Vec<u8> {
+pub(crate) fn ethernet(destination: MacAddress, source: MacAddress, ethertype: u16) -> Vec<u8> {
     let mut frame = Vec::with_capacity(86);
     frame.extend_from_slice(&destination);
     frame.extend_from_slice(&source);
@@ -71,21 +69,21 @@ pub(crate) fn ethernet(destination: Hardware, source: Hardware, ethertype: u16) 
     frame
 }
 
-fn arp(hardware: Hardware, operation: u16, sender: Ipv4Addr, target: Ipv4Addr) -> Vec<u8> {
-    let mut frame = ethernet(BROADCAST, hardware, ETHERTYPE_ARP);
+fn arp(mac: MacAddress, operation: u16, sender: Ipv4Addr, target: Ipv4Addr) -> Vec<u8> {
+    let mut frame = ethernet(BROADCAST, mac, ETHERTYPE_ARP);
     // Ethernet (1) and IPv4, with 6 and 4 bytes.
     frame.extend_from_slice(&[0, 1, 8, 0, 6, 4]);
     frame.extend_from_slice(&operation.to_be_bytes());
-    frame.extend_from_slice(&hardware);
+    frame.extend_from_slice(&mac);
     frame.extend_from_slice(&sender.octets());
-    frame.extend_from_slice(if operation == ARP_REPLY { &hardware } else { &[0; 6] });
+    frame.extend_from_slice(if operation == ARP_REPLY { &mac } else { &[0; 6] });
     frame.extend_from_slice(&target.octets());
     frame
 }
 
-fn neighbour(
-    hardware: Hardware,
-    to_hardware: Hardware,
+fn neighbour_discovery(
+    mac: MacAddress,
+    destination_mac: MacAddress,
     source: Ipv6Addr,
     destination: Ipv6Addr,
     mut body: Vec<u8>,
@@ -93,7 +91,7 @@ fn neighbour(
     let length = u16::try_from(body.len()).expect("a few bytes");
     let sum = checksum(source, destination, &body);
     body[2..4].copy_from_slice(&sum.to_be_bytes());
-    let mut frame = ethernet(to_hardware, hardware, ETHERTYPE_IPV6);
+    let mut frame = ethernet(destination_mac, mac, ETHERTYPE_IPV6);
     frame.extend_from_slice(&[0x60, 0, 0, 0]);
     frame.extend_from_slice(&length.to_be_bytes());
     // A hop limit of 255 proves that it comes from this link (RFC 4861 7.1).
@@ -119,42 +117,42 @@ fn checksum(source: Ipv6Addr, destination: Ipv6Addr, body: &[u8]) -> u16 {
 }
 
 /// What a received frame says, and the hardware address of its sender; `None` for every other frame.
-pub(crate) fn decode(frame: &[u8]) -> Option<(Hardware, Said)> {
+pub(crate) fn decode(frame: &[u8]) -> Option<(MacAddress, AddressClaim)> {
     let (header, rest) = frame.split_at_checked(14)?;
-    let source: Hardware = header[6..12].try_into().ok()?;
-    let said = match u16::from_be_bytes([header[12], header[13]]) {
+    let source: MacAddress = header[6..12].try_into().ok()?;
+    let claim = match u16::from_be_bytes([header[12], header[13]]) {
         ETHERTYPE_ARP => decode_arp(rest)?,
         ETHERTYPE_IPV6 => decode_neighbour(rest)?,
         _ => return None,
     };
-    Some((source, said))
+    Some((source, claim))
 }
 
 /// [`decode`], for the fuzzer.
-pub fn says_something(frame: &[u8]) -> bool {
+pub fn is_address_claim(frame: &[u8]) -> bool {
     decode(frame).is_some()
 }
 
-fn decode_arp(packet: &[u8]) -> Option<Said> {
+fn decode_arp(packet: &[u8]) -> Option<AddressClaim> {
     let packet: &[u8; 28] = packet.first_chunk()?;
     if packet[..6] != [0, 1, 8, 0, 6, 4] {
         return None;
     }
     let sender = Ipv4Addr::from(<[u8; 4]>::try_from(&packet[14..18]).ok()?);
     let target = Ipv4Addr::from(<[u8; 4]>::try_from(&packet[24..28]).ok()?);
-    Some(if sender.is_unspecified() { Said::Probes(target.into()) } else { Said::Has(sender.into()) })
+    Some(if sender.is_unspecified() { AddressClaim::Probes(target.into()) } else { AddressClaim::Has(sender.into()) })
 }
 
-fn decode_neighbour(packet: &[u8]) -> Option<Said> {
+fn decode_neighbour(packet: &[u8]) -> Option<AddressClaim> {
     let (header, body) = packet.split_at_checked(40)?;
     if header[6] != ICMPV6 || header[7] != 255 || body.len() < 24 {
         return None;
     }
     let target = Ipv6Addr::from(<[u8; 16]>::try_from(&body[8..24]).ok()?);
-    let anonymous = header[8..24] == [0; 16];
+    let is_source_unspecified = header[8..24] == [0; 16];
     match body[0] {
-        NEIGHBOUR_ADVERTISEMENT => Some(Said::Has(target.into())),
-        NEIGHBOUR_SOLICITATION if anonymous => Some(Said::Probes(target.into())),
+        NEIGHBOUR_ADVERTISEMENT => Some(AddressClaim::Has(target.into())),
+        NEIGHBOUR_SOLICITATION if is_source_unspecified => Some(AddressClaim::Probes(target.into())),
         _ => None,
     }
 }
@@ -163,25 +161,25 @@ fn decode_neighbour(packet: &[u8]) -> Option<Said> {
 mod tests {
     use super::*;
 
-    const OWN: Hardware = [2, 0, 0, 0, 0, 7];
+    const OWN_MAC: MacAddress = [2, 0, 0, 0, 0, 7];
 
     #[test]
-    fn what_was_encoded_is_read() {
+    fn frames_round_trip() {
         for address in ["10.77.0.100", "fd77::1:2345:6789"] {
             let address: IpAddr = address.parse().unwrap();
-            assert_eq!(decode(&probe(OWN, address)), Some((OWN, Said::Probes(address))));
-            for frame in announcements(OWN, address) {
-                assert_eq!(decode(&frame), Some((OWN, Said::Has(address))));
+            assert_eq!(decode(&probe(OWN_MAC, address)), Some((OWN_MAC, AddressClaim::Probes(address))));
+            for frame in announcements(OWN_MAC, address) {
+                assert_eq!(decode(&frame), Some((OWN_MAC, AddressClaim::Has(address))));
             }
         }
     }
 
     #[test]
-    fn the_frames_are_those_of_the_standards() {
-        let frame = probe(OWN, "10.77.0.100".parse().unwrap());
+    fn probes_follow_the_rfcs() {
+        let frame = probe(OWN_MAC, "10.77.0.100".parse().unwrap());
         assert_eq!(frame.len(), 42);
         assert_eq!(frame[38..], [10, 77, 0, 100]);
-        let frame = probe(OWN, "fd77::100".parse().unwrap());
+        let frame = probe(OWN_MAC, "fd77::100".parse().unwrap());
         assert_eq!(frame[..6], [0x33, 0x33, 0xFF, 0, 1, 0]);
         assert_eq!(frame[38..54], Ipv6Addr::new(0xFF02, 0, 0, 0, 0, 1, 0xFF00, 0x100).octets());
         // The sum over everything, the checksum included, is all ones.
@@ -191,9 +189,9 @@ mod tests {
     }
 
     #[test]
-    fn nothing_that_is_cut_short_is_read_and_nothing_panics() {
+    fn truncated_frames_are_rejected() {
         for address in ["10.77.0.100", "fd77::100"] {
-            let frame = probe(OWN, address.parse().unwrap());
+            let frame = probe(OWN_MAC, address.parse().unwrap());
             for length in 0..frame.len() {
                 assert_eq!(decode(&frame[..length]), None, "{length}");
             }

@@ -15,18 +15,18 @@ pub struct Interface {
     pub index: u32,
     pub name: String,
     /// Hardware address; `None` where there is none of 6 bytes, as on a tunnel.
-    pub hardware: Option<[u8; 6]>,
+    pub mac: Option<[u8; 6]>,
     /// Up, with carrier.
     pub ready: bool,
     pub loopback: bool,
     /// Its addresses, each with the prefix of its subnet.
     pub subnets: Vec<Subnet>,
     /// Those of them that have a lifetime.
-    pub passing: Vec<IpAddr>,
+    pub dynamic: Vec<IpAddr>,
     /// Those of them that others should not be told: not checked yet, given up, or a disguise for outgoing connections.
-    pub unfit: Vec<IpAddr>,
+    pub unusable: Vec<IpAddr>,
     /// A bridge to which nothing but what runs on this machine is connected, such as those of containers.
-    pub inside: bool,
+    pub host_only: bool,
 }
 
 /// All interfaces, by index.
@@ -37,34 +37,34 @@ impl Interfaces {
     /// Looks at those of this network namespace.
     pub fn read() -> io::Result<Interfaces> {
         let mut netlink = Netlink::open()?;
-        let mut found = BTreeMap::new();
+        let mut interfaces = BTreeMap::new();
         let mut bridges = Bridges::default();
         for message in netlink.dump(RouteNetlinkMessage::GetLink(LinkMessage::default()))? {
             if let RouteNetlinkMessage::NewLink(link) = message {
-                bridges.see(&link);
-                found.insert(link.header.index, from_link(&link));
+                bridges.record(&link);
+                interfaces.insert(link.header.index, from_link(&link));
             }
         }
-        for (index, interface) in &mut found {
-            interface.inside = bridges.is_inside(*index);
+        for (index, interface) in &mut interfaces {
+            interface.host_only = bridges.is_host_only(*index);
         }
         for message in netlink.dump(RouteNetlinkMessage::GetAddress(AddressMessage::default()))? {
             if let RouteNetlinkMessage::NewAddress(address) = message
-                && let Some(interface) = found.get_mut(&address.header.index)
+                && let Some(interface) = interfaces.get_mut(&address.header.index)
                 && let Some(own) = local_address(&address)
             {
                 interface.subnets.push(Subnet { address: own, prefix: address.header.prefix_len });
                 let flags = flags(&address);
                 if !flags.contains(AddressFlags::Permanent) {
-                    interface.passing.push(own);
+                    interface.dynamic.push(own);
                 }
-                let disguise = own.is_ipv6() && flags.contains(AddressFlags::Secondary);
-                if disguise || flags.intersects(UNFIT) {
-                    interface.unfit.push(own);
+                let is_temporary = own.is_ipv6() && flags.contains(AddressFlags::Secondary);
+                if is_temporary || flags.intersects(UNUSABLE_FLAGS) {
+                    interface.unusable.push(own);
                 }
             }
         }
-        Ok(Interfaces(found))
+        Ok(Interfaces(interfaces))
     }
 
     pub fn by_name(&self, name: &str) -> Option<&Interface> {
@@ -87,15 +87,16 @@ impl Interfaces {
     }
 }
 
-const UNFIT: AddressFlags = AddressFlags::Tentative.union(AddressFlags::Dadfailed).union(AddressFlags::Deprecated);
+const UNUSABLE_FLAGS: AddressFlags =
+    AddressFlags::Tentative.union(AddressFlags::Dadfailed).union(AddressFlags::Deprecated);
 
 /// All bits, where the kernel says them beside those of the header.
 fn flags(message: &AddressMessage) -> AddressFlags {
-    let wide = message.attributes.iter().find_map(|attribute| match attribute {
+    let extended = message.attributes.iter().find_map(|attribute| match attribute {
         AddressAttribute::Flags(flags) => Some(*flags),
         _ => None,
     });
-    wide.unwrap_or(AddressFlags::from_bits_retain(message.header.flags.bits().into()))
+    extended.unwrap_or(AddressFlags::from_bits_retain(message.header.flags.bits().into()))
 }
 
 /// What is connected to the bridges of this machine.
@@ -103,13 +104,13 @@ fn flags(message: &AddressMessage) -> AddressFlags {
 struct Bridges {
     bridges: BTreeSet<u32>,
     /// Those with a port that leads out of the machine.
-    leading_out: BTreeSet<u32>,
+    with_uplink: BTreeSet<u32>,
 }
 
 impl Bridges {
-    fn see(&mut self, link: &LinkMessage) {
+    fn record(&mut self, link: &LinkMessage) {
         let mut kind = None;
-        let mut upper = None;
+        let mut controller = None;
         for attribute in &link.attributes {
             match attribute {
                 LinkAttribute::LinkInfo(infos) => {
@@ -118,7 +119,7 @@ impl Bridges {
                         _ => None,
                     });
                 }
-                LinkAttribute::Controller(index) if *index != 0 => upper = Some(*index),
+                LinkAttribute::Controller(index) if *index != 0 => controller = Some(*index),
                 _ => {}
             }
         }
@@ -126,21 +127,21 @@ impl Bridges {
             self.bridges.insert(link.header.index);
         }
         if !matches!(kind, Some(InfoKind::Veth | InfoKind::Tun | InfoKind::Dummy | InfoKind::Netkit)) {
-            self.leading_out.extend(upper);
+            self.with_uplink.extend(controller);
         }
     }
 
-    fn is_inside(&self, index: u32) -> bool {
-        self.bridges.contains(&index) && !self.leading_out.contains(&index)
+    fn is_host_only(&self, index: u32) -> bool {
+        self.bridges.contains(&index) && !self.with_uplink.contains(&index)
     }
 }
 
 fn from_link(link: &LinkMessage) -> Interface {
-    let (mut name, mut hardware) = (String::new(), None);
+    let (mut name, mut mac) = (String::new(), None);
     for attribute in &link.attributes {
         match attribute {
             LinkAttribute::IfName(text) => name.clone_from(text),
-            LinkAttribute::Address(bytes) => hardware = bytes.as_slice().try_into().ok(),
+            LinkAttribute::Address(bytes) => mac = bytes.as_slice().try_into().ok(),
             _ => {}
         }
     }
@@ -148,13 +149,13 @@ fn from_link(link: &LinkMessage) -> Interface {
     Interface {
         index: link.header.index,
         name,
-        hardware,
+        mac,
         ready: is_ready(flags),
         loopback: flags.contains(LinkFlags::Loopback),
         subnets: Vec::new(),
-        passing: Vec::new(),
-        unfit: Vec::new(),
-        inside: false,
+        dynamic: Vec::new(),
+        unusable: Vec::new(),
+        host_only: false,
     }
 }
 
@@ -164,7 +165,7 @@ pub(crate) fn is_ready(flags: LinkFlags) -> bool {
 
 /// The address itself: on a point-to-point interface `Address` is the other end.
 pub(crate) fn local_address(message: &AddressMessage) -> Option<IpAddr> {
-    let find = |wanted: fn(&AddressAttribute) -> Option<IpAddr>| message.attributes.iter().find_map(wanted);
+    let find = |select: fn(&AddressAttribute) -> Option<IpAddr>| message.attributes.iter().find_map(select);
     let local = find(|attribute| if let AddressAttribute::Local(address) = attribute { Some(*address) } else { None });
     local.or_else(|| {
         find(|attribute| if let AddressAttribute::Address(address) = attribute { Some(*address) } else { None })
@@ -177,8 +178,8 @@ mod tests {
 
     fn interface(index: u32, ready: bool, subnets: &[&str]) -> Interface {
         let subnets = subnets.iter().map(|text| text.parse().unwrap()).collect();
-        let (name, hardware, loopback, inside) = (format!("eth{index}"), None, false, false);
-        Interface { index, name, hardware, ready, loopback, subnets, passing: Vec::new(), unfit: Vec::new(), inside }
+        let (name, mac, loopback, host_only) = (format!("eth{index}"), None, false, false);
+        Interface { index, name, mac, ready, loopback, subnets, dynamic: Vec::new(), unusable: Vec::new(), host_only }
     }
 
     fn interfaces() -> Interfaces {
@@ -200,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_belongs_to_the_interface_of_its_subnet() {
+    fn by_subnet_finds_the_best_interface() {
         check("10.77.0.100", &[], Some(("eth2", 24)));
         check("10.99.0.100", &[], Some(("eth2", 8)));
         check("10.78.0.100", &[], Some(("eth4", 24)));
@@ -211,12 +212,12 @@ mod tests {
     }
 
     #[test]
-    fn a_bridge_leads_out_by_its_ports() {
-        let link = |index, kind: Option<InfoKind>, upper: Option<u32>| {
+    fn bridge_without_uplink_is_host_only() {
+        let link = |index, kind: Option<InfoKind>, controller: Option<u32>| {
             let mut link = LinkMessage::default();
             link.header.index = index;
             link.attributes.extend(kind.map(|kind| LinkAttribute::LinkInfo(vec![LinkInfo::Kind(kind)])));
-            link.attributes.extend(upper.map(LinkAttribute::Controller));
+            link.attributes.extend(controller.map(LinkAttribute::Controller));
             link
         };
         let mut bridges = Bridges::default();
@@ -229,15 +230,15 @@ mod tests {
             link(6, Some(InfoKind::Veth), None),
             link(7, Some(InfoKind::Bridge), None),
         ];
-        links.iter().for_each(|link| bridges.see(link));
-        assert!(bridges.is_inside(1), "containers only");
-        assert!(!bridges.is_inside(3), "a real port");
-        assert!(!bridges.is_inside(6), "the one end of a pair is no bridge");
-        assert!(bridges.is_inside(7), "nothing is connected");
+        links.iter().for_each(|link| bridges.record(link));
+        assert!(bridges.is_host_only(1), "containers only");
+        assert!(!bridges.is_host_only(3), "a real port");
+        assert!(!bridges.is_host_only(6), "the one end of a pair is no bridge");
+        assert!(bridges.is_host_only(7), "nothing is connected");
     }
 
     #[test]
-    fn the_loopback_interface_is_there() {
+    fn read_lists_loopback() {
         let all = Interfaces::read().unwrap();
         assert!(all.by_name("lo").is_some_and(|interface| interface.loopback && interface.index == 1));
         assert!(all.by_name("no such interface").is_none());

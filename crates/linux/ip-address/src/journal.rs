@@ -12,9 +12,11 @@ use std::path::Path;
 const FILE: &str = "resource-host.addresses";
 
 /// Notes an address before it is put on. Kept until [`clear`].
-pub fn note(state_dir: &Path, address: &ClientAddress) -> io::Result<()> {
+pub fn record(state_dir: &Path, address: &ClientAddress) -> io::Result<()> {
     let line = format!("{}/{}\n", address.subnet.address, address.subnet.prefix);
-    if fs::read_to_string(state_dir.join(FILE)).is_ok_and(|text| text.lines().any(|noted| noted == line.trim_end())) {
+    if fs::read_to_string(state_dir.join(FILE))
+        .is_ok_and(|text| text.lines().any(|recorded| recorded == line.trim_end()))
+    {
         return Ok(());
     }
     let mut file: File = OpenOptions::new().create(true).append(true).open(state_dir.join(FILE))?;
@@ -23,17 +25,17 @@ pub fn note(state_dir: &Path, address: &ClientAddress) -> io::Result<()> {
 
 /// Takes off what was noted and is still there, on whatever interface. Returns the addresses that were there. Not touched is an
 /// address that stays forever: another program has configured that one since.
-pub fn remove_noted(state_dir: &Path) -> io::Result<Vec<IpAddr>> {
+pub fn remove_recorded(state_dir: &Path) -> io::Result<Vec<IpAddr>> {
     let text = match fs::read_to_string(state_dir.join(FILE)) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
         other => other?,
     };
     // A line that a crash cut short was not put on.
-    let noted: Vec<IpAddr> =
+    let recorded: Vec<IpAddr> =
         text.lines().filter_map(|line| line.parse::<Subnet>().ok()).map(|subnet| subnet.address).collect();
     let mut kernel = Addresses::open()?;
     let mut removed = Vec::new();
-    for address in kernel.passing()?.into_iter().filter(|found| noted.contains(&found.subnet.address)) {
+    for address in kernel.list_dynamic()?.into_iter().filter(|found| recorded.contains(&found.subnet.address)) {
         if kernel.remove_from_kernel(&address)? {
             removed.push(address.subnet.address);
         }

@@ -20,10 +20,10 @@ use std::io;
 use std::net::IpAddr;
 
 /// The kernel's word for "forever" (`ip-address(8)`, valid_lft).
-const FOREVER_S: u32 = u32::MAX;
+const INFINITE_LIFETIME_S: u32 = u32::MAX;
 /// The metric of a route that a client address brings begins here: every other route to the subnet is taken before it. The rest is from
 /// the address, so that each address has a route of its own.
-const METRIC: u32 = 1 << 30;
+const METRIC_BASE: u32 = 1 << 30;
 
 /// An address for clients on an interface of this machine.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -31,7 +31,7 @@ pub struct ClientAddress {
     pub interface: u32,
     pub subnet: Subnet,
     /// The machine has no address of its own in the subnet, and reaches it by a route that comes and goes with this one.
-    pub brings_route: bool,
+    pub needs_route: bool,
 }
 
 impl ClientAddress {
@@ -49,22 +49,22 @@ pub struct KernelAddress {
 
 impl From<&ClientAddress> for KernelAddress {
     fn from(address: &ClientAddress) -> KernelAddress {
-        let subnet = Subnet { address: address.ip(), prefix: whole(address.ip()) };
+        let subnet = Subnet { address: address.ip(), prefix: host_prefix(address.ip()) };
         KernelAddress { interface: address.interface, subnet }
     }
 }
 
 /// The prefix of one address alone.
-pub fn whole(ip: IpAddr) -> u8 {
+pub fn host_prefix(ip: IpAddr) -> u8 {
     if ip.is_ipv4() { 32 } else { 128 }
 }
 
 /// Turns on the loopback of the network that this thread is in: a new one has it turned off.
-pub fn raise_loopback() -> io::Result<()> {
+pub fn bring_up_loopback() -> io::Result<()> {
     /// In every network.
-    const LOOPBACK: u32 = 1;
+    const LOOPBACK_INDEX: u32 = 1;
     let mut link = LinkMessage::default();
-    link.header.index = LOOPBACK;
+    link.header.index = LOOPBACK_INDEX;
     link.header.flags = LinkFlags::Up;
     link.header.change_mask = LinkFlags::Up;
     Netlink::open()?.change(RouteNetlinkMessage::SetLink(link), 0)
@@ -95,9 +95,9 @@ impl Addresses {
     /// Takes the address away; false if it was not there.
     pub fn remove(&mut self, address: &ClientAddress) -> io::Result<bool> {
         let removed = self.remove_from_kernel(&address.into())?;
-        if address.brings_route {
+        if address.needs_route {
             match self.0.change(RouteNetlinkMessage::DelRoute(route(address, 0)), 0) {
-                Err(error) if !absent(&error) => return Err(error),
+                Err(error) if !is_absent(&error) => return Err(error),
                 _ => {}
             }
         }
@@ -108,14 +108,14 @@ impl Addresses {
     pub fn remove_from_kernel(&mut self, address: &KernelAddress) -> io::Result<bool> {
         match self.0.change(RouteNetlinkMessage::DelAddress(bare_message(address)), 0) {
             Ok(()) => Ok(true),
-            Err(error) if absent(&error) => Ok(false),
+            Err(error) if is_absent(&error) => Ok(false),
             Err(error) => Err(error),
         }
     }
 
     /// A route that is there gets the new lifetime, although the kernel says that it exists.
     fn add_route(&mut self, address: &ClientAddress, lifetime_s: u32) -> io::Result<()> {
-        if !address.brings_route {
+        if !address.needs_route {
             return Ok(());
         }
         match self.0.change(RouteNetlinkMessage::NewRoute(route(address, lifetime_s)), NLM_F_CREATE) {
@@ -125,25 +125,25 @@ impl Addresses {
     }
 
     /// The addresses of this machine that do not stay forever.
-    pub fn passing(&mut self) -> io::Result<Vec<KernelAddress>> {
+    pub fn list_dynamic(&mut self) -> io::Result<Vec<KernelAddress>> {
         let all = self.0.dump(RouteNetlinkMessage::GetAddress(AddressMessage::default()))?;
-        let passing = all.into_iter().filter_map(|message| {
+        let dynamic = all.into_iter().filter_map(|message| {
             let RouteNetlinkMessage::NewAddress(message) = message else { return None };
-            let forever = message
+            let is_permanent = message
                 .attributes
                 .iter()
-                .any(|attribute| matches!(attribute, AddressAttribute::CacheInfo(life) if life.ifa_valid == FOREVER_S));
+                .any(|attribute| matches!(attribute, AddressAttribute::CacheInfo(lifetime) if lifetime.ifa_valid == INFINITE_LIFETIME_S));
             let subnet = Subnet { address: local_address(&message)?, prefix: message.header.prefix_len };
-            (!forever).then_some(KernelAddress { interface: message.header.index, subnet })
+            (!is_permanent).then_some(KernelAddress { interface: message.header.index, subnet })
         });
-        Ok(passing.collect())
+        Ok(dynamic.collect())
     }
 }
 
 /// The address, its route or its interface is not there.
-fn absent(error: &io::Error) -> bool {
+fn is_absent(error: &io::Error) -> bool {
     let code = error.raw_os_error();
-    [Errno::ADDRNOTAVAIL, Errno::NODEV, Errno::SRCH].iter().any(|absent| code == Some(absent.raw_os_error()))
+    [Errno::ADDRNOTAVAIL, Errno::NODEV, Errno::SRCH].iter().any(|errno| code == Some(errno.raw_os_error()))
 }
 
 /// What names the address.
@@ -160,16 +160,16 @@ fn bare_message(address: &KernelAddress) -> AddressMessage {
 
 fn message(address: &ClientAddress, lifetime_s: u32) -> AddressMessage {
     let mut message = bare_message(&address.into());
-    let mut life = CacheInfo::default();
-    life.ifa_valid = lifetime_s;
-    life.ifa_preferred = lifetime_s;
+    let mut lifetime = CacheInfo::default();
+    lifetime.ifa_valid = lifetime_s;
+    lifetime.ifa_preferred = lifetime_s;
     if address.ip().is_ipv6() {
         message.header.flags = AddressHeaderFlags::Nodad;
         message.attributes.push(AddressAttribute::Flags(AddressFlags::Nodad | AddressFlags::Noprefixroute));
         // Deprecated: served, but not taken as the source of what this machine begins (RFC 4862 5.5.4).
-        life.ifa_preferred = 0;
+        lifetime.ifa_preferred = 0;
     }
-    message.attributes.push(AddressAttribute::CacheInfo(life));
+    message.attributes.push(AddressAttribute::CacheInfo(lifetime));
     message
 }
 
@@ -190,7 +190,7 @@ fn route(address: &ClientAddress, lifetime_s: u32) -> RouteMessage {
     message.attributes = vec![
         RouteAttribute::Destination(address.subnet.network().address.into()),
         RouteAttribute::Oif(address.interface),
-        RouteAttribute::Priority(METRIC | low_bits & (METRIC - 1)),
+        RouteAttribute::Priority(METRIC_BASE | low_bits & (METRIC_BASE - 1)),
         // The kernel removes an IPv4 route with the address that it names, and has lifetimes for those of IPv6.
         match ip {
             IpAddr::V4(_) => RouteAttribute::PrefSource(ip.into()),

@@ -13,14 +13,14 @@ pub mod interface;
 pub mod journal;
 pub mod kernel;
 pub mod netlink;
+mod netlink_attributes;
 pub mod probe;
-mod sparing;
 pub mod watch;
 
 #[doc(hidden)]
-pub use dhcp::is_answer as is_dhcp_answer;
+pub use dhcp::is_reply as is_dhcp_reply;
 #[doc(hidden)]
-pub use frame::says_something;
+pub use frame::is_address_claim;
 pub use interface::{Interface, Interfaces};
-pub use kernel::{ClientAddress, raise_loopback};
+pub use kernel::{ClientAddress, bring_up_loopback};
 pub use model::{NotASubnet, Subnet};

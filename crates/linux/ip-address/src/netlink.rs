@@ -1,7 +1,7 @@
 //! Requests to the kernel's routing tables (`rtnetlink(7)`), one at a time. The kernel works on a request while it is sent, so
 //! the answer waits when sending returns.
 
-use crate::sparing::sparing;
+use crate::netlink_attributes::strip_unused_attributes;
 use netlink_packet_core::{NLM_F_ACK, NLM_F_DUMP, NLM_F_REQUEST, NetlinkHeader, NetlinkMessage, NetlinkPayload};
 use netlink_packet_route::RouteNetlinkMessage;
 use netlink_sys::protocols::NETLINK_ROUTE;
@@ -29,7 +29,7 @@ impl Netlink {
         self.receive().map(drop)
     }
 
-    /// Asks for everything of a kind. Of links there are only the attributes of [`crate::sparing`].
+    /// Asks for everything of a kind. Of links there are only the attributes of [`crate::netlink_attributes`].
     pub fn dump(&mut self, message: RouteNetlinkMessage) -> io::Result<Vec<RouteNetlinkMessage>> {
         self.send(message, NLM_F_REQUEST | NLM_F_DUMP)?;
         self.receive()
@@ -71,13 +71,14 @@ impl Netlink {
 /// The messages of a datagram. One that cannot be read, such as a link whose name is no text, is left out, and that is said once: the
 /// others count.
 pub(crate) fn messages(datagram: &[u8]) -> impl Iterator<Item = NetlinkMessage<RouteNetlinkMessage>> + '_ {
-    static SAID: Once = Once::new();
+    static WARNED: Once = Once::new();
     raw_messages(datagram).filter_map(|message| {
-        let read = NetlinkMessage::<RouteNetlinkMessage>::deserialize(&sparing(message));
-        read.inspect_err(|error| {
-            SAID.call_once(|| tracing::warn!("a message of the kernel about the network is left out: {error}"));
-        })
-        .ok()
+        let decoded = NetlinkMessage::<RouteNetlinkMessage>::deserialize(&strip_unused_attributes(message));
+        decoded
+            .inspect_err(|error| {
+                WARNED.call_once(|| tracing::warn!("a message of the kernel about the network is left out: {error}"));
+            })
+            .ok()
     })
 }
 
@@ -109,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_that_cannot_be_read_costs_no_other() {
+    fn undecodable_message_is_skipped() {
         let mut broken = link(2, "eth0");
         let name = broken.windows(4).position(|bytes| bytes == b"eth0").unwrap();
         broken[name] = 0xff;

@@ -4,7 +4,7 @@
 //! answer, because its gate is shut: the probe finds machines that the cluster does not know, which answer within
 //! milliseconds.
 
-use crate::frame::{self, Said};
+use crate::frame::{self, AddressClaim};
 use crate::interface::Interface;
 use pnet_datalink::{Channel, ChannelType, Config, DataLinkReceiver, DataLinkSender, NetworkInterface};
 use rustix::net::{AddressFamily, SocketFlags, SocketType, socket_with};
@@ -15,36 +15,40 @@ use std::os::fd::IntoRawFd;
 use std::time::{Duration, Instant};
 
 /// From the first probe until the address is taken to be free.
-pub const WAIT: Duration = Duration::from_millis(30);
-const PROBES: u32 = 3;
-const BETWEEN: Duration = Duration::from_millis(8);
+pub const PROBE_TIMEOUT: Duration = Duration::from_millis(30);
+const PROBE_COUNT: u32 = 3;
+const PROBE_INTERVAL: Duration = Duration::from_millis(8);
 /// The shortest time that one look at the socket waits.
-const LOOK: Duration = Duration::from_millis(1);
+const SOCKET_TIMEOUT: Duration = Duration::from_millis(1);
 
 /// A question about one address on one interface. To be dropped where that does not matter: the kernel waits for all its
 /// processors before it has closed a packet socket.
 pub struct Probe {
-    hardware: [u8; 6],
+    mac: [u8; 6],
     address: IpAddr,
-    ends: Ends,
+    socket: PacketSocket,
 }
 
 impl Probe {
     /// `None` where there are no hardware addresses, and so no neighbour can be asked.
     pub fn open(interface: &Interface, address: IpAddr) -> io::Result<Option<Probe>> {
-        let Some(hardware) = interface.hardware else { return Ok(None) };
+        let Some(mac) = interface.mac else { return Ok(None) };
         let ethertype = if address.is_ipv4() { frame::ETHERTYPE_ARP } else { frame::ETHERTYPE_IPV6 };
-        Ok(Some(Probe { hardware, address, ends: open(interface, ethertype)? }))
+        Ok(Some(Probe { mac, address, socket: open(interface, ethertype)? }))
     }
 
     /// The hardware address of a machine that has the address, or wants to take it as well; `None` if none was heard within
-    /// [`WAIT`].
+    /// [`PROBE_TIMEOUT`].
     pub fn who_has(&mut self) -> io::Result<Option<[u8; 6]>> {
-        let frame = frame::probe(self.hardware, self.address);
-        let begun = Instant::now();
-        for number in 0..PROBES {
-            send(self.ends.0.as_mut(), &frame)?;
-            let until = if number + 1 == PROBES { begun + WAIT } else { begun + BETWEEN * (number + 1) };
+        let frame = frame::probe(self.mac, self.address);
+        let started_at = Instant::now();
+        for attempt in 0..PROBE_COUNT {
+            send(self.socket.0.as_mut(), &frame)?;
+            let until = if attempt + 1 == PROBE_COUNT {
+                started_at + PROBE_TIMEOUT
+            } else {
+                started_at + PROBE_INTERVAL * (attempt + 1)
+            };
             if let Some(other) = self.listen(until)? {
                 return Ok(Some(other));
             }
@@ -54,10 +58,10 @@ impl Probe {
 
     fn listen(&mut self, until: Instant) -> io::Result<Option<[u8; 6]>> {
         while Instant::now() < until {
-            match self.ends.1.next() {
+            match self.socket.1.next() {
                 Ok(frame) => match frame::decode(frame) {
-                    Some((other, Said::Has(heard) | Said::Probes(heard)))
-                        if heard == self.address && other != self.hardware =>
+                    Some((other, AddressClaim::Has(claimed) | AddressClaim::Probes(claimed)))
+                        if claimed == self.address && other != self.mac =>
                     {
                         return Ok(Some(other));
                     }
@@ -71,11 +75,11 @@ impl Probe {
     }
 }
 
-pub(crate) type Ends = (Box<dyn DataLinkSender>, Box<dyn DataLinkReceiver>);
+pub(crate) type PacketSocket = (Box<dyn DataLinkSender>, Box<dyn DataLinkReceiver>);
 
 /// A packet socket that receives frames of one kind, or of none (0). Its reading end waits for a moment at most.
-pub(crate) fn open(interface: &Interface, ethertype: u16) -> io::Result<Ends> {
-    open_filtered(interface, ethertype, &[], LOOK)
+pub(crate) fn open(interface: &Interface, ethertype: u16) -> io::Result<PacketSocket> {
+    open_filtered(interface, ethertype, &[], SOCKET_TIMEOUT)
 }
 
 /// The same for those frames alone that a program of classic BPF lets through, if there is one. Its reading end waits so long at most.
@@ -83,8 +87,8 @@ pub(crate) fn open_filtered(
     interface: &Interface,
     ethertype: u16,
     filter: &[SockFilter],
-    look: Duration,
-) -> io::Result<Ends> {
+    read_timeout: Duration,
+) -> io::Result<PacketSocket> {
     // Made here, so that no child process gets it. It receives nothing before it is bound.
     let socket = socket_with(AddressFamily::PACKET, SocketType::RAW, SocketFlags::CLOEXEC, None)?;
     let socket = if filter.is_empty() {
@@ -97,12 +101,12 @@ pub(crate) fn open_filtered(
     let config = Config {
         channel_type: ChannelType::Layer3(ethertype),
         promiscuous: false,
-        read_timeout: Some(look),
-        write_timeout: Some(LOOK),
+        read_timeout: Some(read_timeout),
+        write_timeout: Some(SOCKET_TIMEOUT),
         socket_fd: Some(socket.into_raw_fd()),
         ..Config::default()
     };
-    let named = NetworkInterface {
+    let pnet_interface = NetworkInterface {
         name: interface.name.clone(),
         description: String::new(),
         index: interface.index,
@@ -110,7 +114,7 @@ pub(crate) fn open_filtered(
         ips: Vec::new(),
         flags: 0,
     };
-    match pnet_datalink::channel(&named, config)? {
+    match pnet_datalink::channel(&pnet_interface, config)? {
         Channel::Ethernet(sender, receiver) => Ok((sender, receiver)),
         _ => Err(io::ErrorKind::Unsupported.into()),
     }

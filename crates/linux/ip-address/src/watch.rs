@@ -12,7 +12,7 @@ use std::net::IpAddr;
 use std::os::fd::{AsFd, BorrowedFd};
 
 /// Multicast groups of links and addresses (`rtnetlink(7)`): RTMGRP_LINK, RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR.
-const GROUPS: u32 = 0x1 | 0x10 | 0x100;
+const MULTICAST_GROUPS: u32 = 0x1 | 0x10 | 0x100;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Change {
@@ -26,7 +26,7 @@ pub enum Change {
         address: IpAddr,
     },
     /// The kernel had more to say than there was room for: anything may have changed.
-    Lost,
+    Overflow,
 }
 
 /// To be read when its descriptor is readable.
@@ -35,7 +35,7 @@ pub struct Watch(Socket);
 impl Watch {
     pub fn open() -> io::Result<Watch> {
         let mut socket = Socket::new(NETLINK_ROUTE)?;
-        socket.bind(&SocketAddr::new(0, GROUPS))?;
+        socket.bind(&SocketAddr::new(0, MULTICAST_GROUPS))?;
         socket.set_non_blocking(true)?;
         Ok(Watch(socket))
     }
@@ -47,7 +47,9 @@ impl Watch {
             match self.0.recv_from_full() {
                 Ok((datagram, _)) => changes.extend(messages(&datagram).filter_map(|message| change(message.payload))),
                 Err(error) if error.kind() == io::ErrorKind::WouldBlock => return Ok(changes),
-                Err(error) if error.raw_os_error() == Some(Errno::NOBUFS.raw_os_error()) => changes.push(Change::Lost),
+                Err(error) if error.raw_os_error() == Some(Errno::NOBUFS.raw_os_error()) => {
+                    changes.push(Change::Overflow)
+                }
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
                 Err(error) => return Err(error),
             }

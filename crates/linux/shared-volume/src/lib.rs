@@ -7,16 +7,16 @@
 //!
 //! Start reading at [`place`], then [`server`] and [`tracker`], then [`mount`].
 
-mod answers;
+mod client_tracker;
+mod directory;
 mod freeze;
 mod mount;
-mod network;
-mod place;
-pub mod program;
+mod netns;
+mod reply_scanner;
 mod server;
-mod tracker;
+pub mod subcommand;
 
-pub use answers::Answers;
-pub use mount::{abandon, attach, detach, is_mounted, mount, write_out};
-pub use place::{Place, ROOT};
+pub use directory::{ROOT, VolumeDir};
+pub use mount::{abandon, attach, detach, flush_all, is_mounted, mount};
+pub use reply_scanner::ReplyScanner;
 pub use server::{connect, expire_others};

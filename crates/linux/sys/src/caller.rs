@@ -9,7 +9,7 @@ use std::os::fd::{AsFd, AsRawFd};
 /// Those of the kernel's `NGROUPS_MAX`, and no process has more.
 const GROUPS_MAX: usize = 65_536;
 /// Ordinary users are in fewer.
-const GROUPS: usize = 64;
+const GROUPS_INITIAL: usize = 64;
 
 /// A process of this machine that has connected.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -25,7 +25,7 @@ impl Caller {
     /// Who connected to an accepted socket, or made it.
     pub fn of(socket: impl AsFd) -> Result<Caller> {
         let mut credentials = [0; 3];
-        ask(&socket, libc::SO_PEERCRED, &mut credentials)?;
+        read_peer_option(&socket, libc::SO_PEERCRED, &mut credentials)?;
         let [pid, uid, gid] = credentials;
         let mut gids = vec![gid];
         gids.extend(groups(&socket)?);
@@ -41,30 +41,32 @@ impl Caller {
 }
 
 fn groups(socket: &impl AsFd) -> Result<Vec<u32>> {
-    let mut gids = vec![0; GROUPS];
+    let mut gids = vec![0; GROUPS_INITIAL];
     loop {
-        let room = gids.len();
-        match ask(socket, libc::SO_PEERGROUPS, &mut gids) {
+        let capacity = gids.len();
+        match read_peer_option(socket, libc::SO_PEERGROUPS, &mut gids) {
             Ok(count) => {
                 gids.truncate(count);
                 return Ok(gids);
             }
             // ERANGE: there are more.
-            Err(error) if error.raw_os_error() == Some(libc::ERANGE) && room < GROUPS_MAX => gids.resize(2 * room, 0),
+            Err(error) if error.raw_os_error() == Some(libc::ERANGE) && capacity < GROUPS_MAX => {
+                gids.resize(2 * capacity, 0)
+            }
             Err(error) => return Err(error),
         }
     }
 }
 
 /// What the kernel says of the other end (unix(7)): numbers of 32 bits, and how many there are.
-fn ask(socket: &impl AsFd, option: libc::c_int, numbers: &mut [u32]) -> Result<usize> {
-    let mut bytes = size_of_val(numbers) as libc::socklen_t;
+fn read_peer_option(socket: &impl AsFd, option: libc::c_int, values: &mut [u32]) -> Result<usize> {
+    let mut bytes = size_of_val(values) as libc::socklen_t;
     let descriptor = socket.as_fd().as_raw_fd();
     // SAFETY: the kernel writes at most `bytes` bytes there; any bytes are numbers.
     #[allow(unsafe_code, reason = "see Cargo.toml")]
-    let answer =
-        unsafe { libc::getsockopt(descriptor, libc::SOL_SOCKET, option, numbers.as_mut_ptr().cast(), &raw mut bytes) };
-    if answer == 0 { Ok(bytes as usize / size_of::<u32>()) } else { Err(Error::last_os_error()) }
+    let result =
+        unsafe { libc::getsockopt(descriptor, libc::SOL_SOCKET, option, values.as_mut_ptr().cast(), &raw mut bytes) };
+    if result == 0 { Ok(bytes as usize / size_of::<u32>()) } else { Err(Error::last_os_error()) }
 }
 
 #[cfg(test)]
@@ -73,7 +75,7 @@ mod tests {
     use std::os::unix::net::UnixStream;
 
     #[test]
-    fn this_process_is_at_the_other_end() {
+    fn credentials_of_a_socket_pair_match_this_process() {
         let (near, _far) = UnixStream::pair().expect("a pair");
         let caller = Caller::of(&near).expect("a caller");
         assert_eq!(caller.uid, rustix::process::geteuid().as_raw());
@@ -88,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn a_caller_is_meant_by_its_user_its_groups_and_everybody() {
+    fn sids_cover_user_groups_and_everyone() {
         let caller = Caller { uid: 1000, gids: vec![1000, 27], pid: 1 };
         let sids: Vec<String> = caller.sids().iter().map(Sid::to_string).collect();
         assert_eq!(sids, ["S-1-22-1-1000", "S-1-5-11", "S-1-1-0", "S-1-22-2-1000", "S-1-22-2-27"]);

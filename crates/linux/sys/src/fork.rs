@@ -28,7 +28,7 @@ mod tests {
 
     /// The test has a thread of its own. What a process of one thread does is shown by the tests of `resource-host`.
     #[test]
-    fn a_process_with_several_threads_stays_one() {
+    fn fork_fails_with_multiple_threads() {
         assert_eq!(fork().unwrap_err().kind(), ErrorKind::ResourceBusy);
     }
 }

@@ -12,7 +12,7 @@ pub enum Lifetime {
     /// Until the machine starts again.
     Boot,
     /// Until it is removed.
-    Kept,
+    Persistent,
 }
 
 /// A part of a unit's file.
@@ -27,14 +27,14 @@ pub struct DropIn {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Directories {
     boot: PathBuf,
-    kept: PathBuf,
+    persistent: PathBuf,
 }
 
 impl Directories {
     /// `None` when those of administrators are not among them.
-    pub(crate) fn among(paths: impl Iterator<Item = PathBuf> + Clone) -> Option<Directories> {
+    pub(crate) fn from_unit_path(paths: impl Iterator<Item = PathBuf> + Clone) -> Option<Directories> {
         let find = |end: &str| paths.clone().find(|path| path.ends_with(end));
-        Some(Directories { boot: find("run/systemd/system")?, kept: find("etc/systemd/system")? })
+        Some(Directories { boot: find("run/systemd/system")?, persistent: find("etc/systemd/system")? })
     }
 
     /// What is for the time until the next start: `/run`.
@@ -43,50 +43,52 @@ impl Directories {
         self.boot.ancestors().nth(2).unwrap_or(&self.boot)
     }
 
-    fn of(&self, lifetime: Lifetime) -> &Path {
+    fn base(&self, lifetime: Lifetime) -> &Path {
         match lifetime {
             Lifetime::Boot => &self.boot,
-            Lifetime::Kept => &self.kept,
+            Lifetime::Persistent => &self.persistent,
         }
     }
 
-    fn folder(&self, lifetime: Lifetime, unit: &str) -> PathBuf {
-        self.of(lifetime).join(format!("{unit}.d"))
+    fn unit_directory(&self, lifetime: Lifetime, unit: &str) -> PathBuf {
+        self.base(lifetime).join(format!("{unit}.d"))
     }
 
     pub(crate) fn write(&self, lifetime: Lifetime, unit: &str, drop_in: &DropIn) -> Result<bool, UnitError> {
-        let folder = self.folder(lifetime, unit);
-        let path = folder.join(file_name(&drop_in.name));
+        let directory = self.unit_directory(lifetime, unit);
+        let path = directory.join(file_name(&drop_in.name));
         if fs::read_to_string(&path).is_ok_and(|text| text == drop_in.text) {
             return Ok(false);
         }
         // systemd reads no file whose name ends otherwise.
         let new = path.with_extension("new");
-        let written = fs::create_dir_all(&folder)
+        let written = fs::create_dir_all(&directory)
             .and_then(|()| fs::write(&new, &drop_in.text))
             .and_then(|()| fs::rename(&new, &path));
-        written.map_err(|error| failed(&path, &error))?;
+        written.map_err(|error| io_error(&path, &error))?;
         Ok(true)
     }
 
     pub(crate) fn remove(&self, lifetime: Lifetime, unit: &str, drop_in: &str) -> Result<bool, UnitError> {
-        let folder = self.folder(lifetime, unit);
-        let path = folder.join(file_name(drop_in));
+        let directory = self.unit_directory(lifetime, unit);
+        let path = directory.join(file_name(drop_in));
         match fs::remove_file(&path) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(false),
-            Err(error) => return Err(failed(&path, &error)),
+            Err(error) => return Err(io_error(&path, &error)),
             Ok(()) => {}
         }
         // Only when there is no other drop-in.
-        let _ = fs::remove_dir(&folder);
+        let _ = fs::remove_dir(&directory);
         Ok(true)
     }
 
     /// The units that have a drop-in of this name.
     pub(crate) fn units_with(&self, lifetime: Lifetime, drop_in: &str) -> Vec<String> {
-        let Ok(entries) = fs::read_dir(self.of(lifetime)) else { return Vec::new() };
-        let folders = entries.flatten().filter(|entry| entry.path().join(file_name(drop_in)).is_file());
-        folders.filter_map(|folder| Some(folder.file_name().to_str()?.strip_suffix(".d")?.to_owned())).collect()
+        let Ok(entries) = fs::read_dir(self.base(lifetime)) else { return Vec::new() };
+        let directories = entries.flatten().filter(|entry| entry.path().join(file_name(drop_in)).is_file());
+        directories
+            .filter_map(|directory| Some(directory.file_name().to_str()?.strip_suffix(".d")?.to_owned()))
+            .collect()
     }
 }
 
@@ -94,7 +96,7 @@ fn file_name(drop_in: &str) -> String {
     format!("{drop_in}.conf")
 }
 
-fn failed(path: &Path, error: &io::Error) -> UnitError {
+fn io_error(path: &Path, error: &io::Error) -> UnitError {
     let text = format!("{}: {error}", path.display());
     match error.kind() {
         ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => UnitError::Denied(text),
@@ -137,14 +139,14 @@ mod tests {
     }
 
     #[test]
-    fn a_drop_in_is_written_once_and_leaves_nothing() {
+    fn drop_in_write_and_remove_are_idempotent() {
         let root = tempfile::TempDir::new().unwrap();
         let paths =
             ["usr/lib/systemd/system", "run/systemd/system", "etc/systemd/system"].map(|path| root.path().join(path));
-        let directories = Directories::among(paths.into_iter()).unwrap();
+        let directories = Directories::from_unit_path(paths.into_iter()).unwrap();
         assert_eq!(directories.runtime(), root.path().join("run"));
         let drop_in = DropIn { name: "zz-test".into(), text: "[Service]\nRestart=no\n".into() };
-        for lifetime in [Lifetime::Boot, Lifetime::Kept] {
+        for lifetime in [Lifetime::Boot, Lifetime::Persistent] {
             assert_eq!(directories.units_with(lifetime, "zz-test"), Vec::<String>::new());
             assert_eq!(directories.write(lifetime, "web.service", &drop_in), Ok(true));
             assert_eq!(directories.write(lifetime, "web.service", &drop_in), Ok(false));
@@ -153,6 +155,6 @@ mod tests {
             assert_eq!(directories.remove(lifetime, "web.service", "zz-test"), Ok(false));
         }
         assert!(!root.path().join("run/systemd/system/web.service.d").exists());
-        assert_eq!(Directories::among([PathBuf::from("/usr/lib/systemd/system")].into_iter()), None);
+        assert_eq!(Directories::from_unit_path([PathBuf::from("/usr/lib/systemd/system")].into_iter()), None);
     }
 }

@@ -44,7 +44,7 @@ impl UnitError {
     }
 
     /// Of a call to systemd about `what`.
-    pub(crate) fn of_call(what: &str, error: zbus::Error) -> UnitError {
+    pub(crate) fn from_call(what: &str, error: zbus::Error) -> UnitError {
         let (name, text) = match &error {
             zbus::Error::MethodError(name, text, _) => (name.to_string(), text.clone().unwrap_or_default()),
             zbus::Error::FDO(known) => {
@@ -56,11 +56,11 @@ impl UnitError {
             }
             other => return UnitError::NoSystemd(other.to_string()),
         };
-        UnitError::named(&name, what, text)
+        UnitError::from_error_name(&name, what, text)
     }
 
     /// By the name of the error on the bus.
-    fn named(name: &str, what: &str, text: String) -> UnitError {
+    fn from_error_name(name: &str, what: &str, text: String) -> UnitError {
         match name.rsplit('.').next().unwrap_or(name) {
             // No program has systemd's name on the bus.
             "ServiceUnknown" | "NameHasNoOwner" | "Disconnected" | "NoServer" => UnitError::NoSystemd(text),
@@ -101,8 +101,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn errors_of_the_bus_are_told_apart() {
-        let code = |name| UnitError::named(name, "web.service", "text".into()).code().number();
+    fn dbus_errors_map_to_win32_codes() {
+        let code = |name| UnitError::from_error_name(name, "web.service", "text".into()).code().number();
         for (name, expected) in [
             ("org.freedesktop.DBus.Error.ServiceUnknown", 50),
             ("org.freedesktop.DBus.Error.Spawn.ChildExited", 50),

@@ -7,18 +7,18 @@
 //!
 //! Start reading at [`Systemd`], then [`Service`].
 
+mod connection;
 mod drop_in;
 mod error;
+#[cfg(feature = "fake")]
+pub mod fake;
 mod name;
 mod permit;
 mod service;
-#[cfg(feature = "stand-in")]
-pub mod stand_in;
-mod systemd;
 
+pub use connection::Systemd;
 pub use drop_in::{DropIn, Lifetime, environment};
 pub use error::UnitError;
 pub use name::unit_name;
 pub use permit::unbind_all;
-pub use service::{Activity, Service};
-pub use systemd::Systemd;
+pub use service::{ActiveState, Service};

@@ -14,8 +14,8 @@ pub fn unit_name(service: &str) -> Result<String, UnitError> {
     };
     // systemd.unit(5); a template without its instance cannot be started.
     let stem = &name[..name.len() - SUFFIX.len()];
-    let fits = |c: char| c.is_ascii_alphanumeric() || ":-_.\\@".contains(c);
-    let is_name = !stem.is_empty() && !stem.ends_with('@') && !stem.starts_with('@') && stem.chars().all(fits);
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || ":-_.\\@".contains(c);
+    let is_name = !stem.is_empty() && !stem.ends_with('@') && !stem.starts_with('@') && stem.chars().all(is_allowed);
     match is_name && name.len() <= BYTES_MAX {
         true => Ok(name),
         false => Err(UnitError::Unknown(format!("{service:?}"))),
@@ -27,7 +27,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_service_is_named_with_or_without_its_suffix() {
+    fn suffix_is_optional_and_invalid_names_are_rejected() {
         for (given, name) in [
             ("nginx", "nginx.service"),
             ("nginx.service", "nginx.service"),

@@ -1,39 +1,39 @@
 //! Services that start only by permit: a drop-in makes systemd look for a file before each start, at boot too. The process that makes the file may
 //! start the service; once it has removed the file, nothing can start the service any more, and it need not ask systemd.
 
-use crate::service::OWN_SERVICE;
+use crate::service::CLUSTER_SERVICE;
 use crate::{DropIn, Lifetime, Service, Systemd, UnitError};
 use std::path::{Path, PathBuf};
 
 /// How its drop-ins begin. Late among their like, because an empty assignment in a later one would take the condition away.
-const DROP_IN: &str = "zz-quorate";
+const DROP_IN_PREFIX: &str = "zz-quorate";
 /// Below `/run`: permits end with the boot, and with the directory of quorate.service.
-const PERMITS: &str = "quorate/services";
+const PERMIT_DIRECTORY: &str = "quorate/services";
 
 impl Systemd {
     /// Where the permit of a service is looked for.
     pub fn permit(&self, service: &str) -> PathBuf {
-        self.directories.runtime().join(PERMITS).join(service)
+        self.directories.runtime().join(PERMIT_DIRECTORY).join(service)
     }
 
     /// The services that the node with this folder has start only by permit.
     pub fn bound(&self, node: &Path) -> Vec<String> {
-        self.directories.units_with(Lifetime::Kept, &name(node))
+        self.directories.units_with(Lifetime::Persistent, &drop_in_name(node))
     }
 
     /// Has a service start by permit alone, and never by itself, as long as the node with this folder wants that; also one that there is not yet. Counts
     /// after [`Systemd::reload`], which is only needed if this is true.
     pub fn bind(&self, service: &str, node: &Path) -> Result<bool, UnitError> {
-        let permit = DropIn { name: name(node), text: text(&self.permit(service)) };
-        let order = DropIn { name: order_name(node), text: order_text() };
-        let has_new_order = self.directories.write(Lifetime::Boot, service, &order)?;
-        Ok(self.directories.write(Lifetime::Kept, service, &permit)? || has_new_order)
+        let permit = DropIn { name: drop_in_name(node), text: permit_text(&self.permit(service)) };
+        let ordering = DropIn { name: ordering_name(node), text: ordering_text() };
+        let has_new_order = self.directories.write(Lifetime::Boot, service, &ordering)?;
+        Ok(self.directories.write(Lifetime::Persistent, service, &permit)? || has_new_order)
     }
 
     /// Takes back what [`Systemd::bind`] did, also for a service that there is no more. Counts after [`Systemd::reload`]; whether it was bound.
     pub fn unbind(&self, service: &str, node: &Path) -> Result<bool, UnitError> {
-        let had_order = self.directories.remove(Lifetime::Boot, service, &order_name(node))?;
-        Ok(self.directories.remove(Lifetime::Kept, service, &name(node))? || had_order)
+        let had_order = self.directories.remove(Lifetime::Boot, service, &ordering_name(node))?;
+        Ok(self.directories.remove(Lifetime::Persistent, service, &drop_in_name(node))? || had_order)
     }
 }
 
@@ -68,27 +68,27 @@ pub fn unbind_all(node: &Path) -> Result<(), UnitError> {
 }
 
 /// Of the drop-in of one node: several may share a machine.
-fn name(node: &Path) -> String {
-    let folder: String =
+fn drop_in_name(node: &Path) -> String {
+    let directory: String =
         node.display().to_string().chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
-    format!("{DROP_IN}{folder}")
+    format!("{DROP_IN_PREFIX}{directory}")
 }
 
-fn order_name(node: &Path) -> String {
-    format!("{}-order", name(node))
+fn ordering_name(node: &Path) -> String {
+    format!("{}-order", drop_in_name(node))
 }
 
 /// It ends with the boot. At the next one it could close a cycle with a service that starts after `multi-user.target`, which systemd would break by
 /// not starting one of the two.
-fn order_text() -> String {
+fn ordering_text() -> String {
     format!(
         "# At a shutdown the cluster stops this service, after the resources that depend on it.\n\
          [Unit]\n\
-         Before={OWN_SERVICE}\n"
+         Before={CLUSTER_SERVICE}\n"
     )
 }
 
-fn text(permit: &Path) -> String {
+fn permit_text(permit: &Path) -> String {
     format!(
         "# A resource of the cluster (Generic Service) is this service: only the cluster starts and stops it. Quorate removes this file with the resource.\n\
          [Unit]\n\

@@ -1,6 +1,6 @@
 //! One service of systemd.
 
-use crate::systemd::{MANAGER, PATH, PROPERTIES, Systemd};
+use crate::connection::{MANAGER, PATH, PROPERTIES, Systemd};
 use crate::{DropIn, Lifetime, UnitError};
 use futures_util::StreamExt;
 use std::path::PathBuf;
@@ -10,13 +10,13 @@ use zbus::{MessageStream, OwnedObjectPath};
 pub(crate) const UNIT: &str = "org.freedesktop.systemd1.Unit";
 pub(crate) const SERVICE: &str = "org.freedesktop.systemd1.Service";
 /// The cluster's own service.
-pub(crate) const OWN_SERVICE: &str = "quorate.service";
+pub(crate) const CLUSTER_SERVICE: &str = "quorate.service";
 /// How often a stop checks whether it waits for that service.
-const ORDER_CHECK: Duration = Duration::from_millis(200);
+const ORDERING_CHECK_INTERVAL: Duration = Duration::from_millis(200);
 
 /// ActiveState of a unit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Activity {
+pub enum ActiveState {
     Active,
     /// Also while it reloads.
     Starting,
@@ -26,26 +26,26 @@ pub enum Activity {
     Failed,
 }
 
-impl Activity {
-    fn named(name: &str) -> Activity {
+impl ActiveState {
+    fn parse(name: &str) -> ActiveState {
         match name {
-            "active" | "reloading" | "refreshing" => Activity::Active,
-            "activating" => Activity::Starting,
-            "failed" => Activity::Failed,
-            "inactive" => Activity::Inactive,
+            "active" | "reloading" | "refreshing" => ActiveState::Active,
+            "activating" => ActiveState::Starting,
+            "failed" => ActiveState::Failed,
+            "inactive" => ActiveState::Inactive,
             // Of a later version: it is neither up nor over.
-            _ => Activity::Stopping,
+            _ => ActiveState::Stopping,
         }
     }
 
     /// Whether it runs or is about to.
-    pub fn runs(self) -> bool {
-        matches!(self, Activity::Active | Activity::Starting)
+    pub fn is_running(self) -> bool {
+        matches!(self, ActiveState::Active | ActiveState::Starting)
     }
 
     /// Whether nothing of it runs, and nothing is under way.
-    pub fn is_over(self) -> bool {
-        matches!(self, Activity::Inactive | Activity::Failed)
+    pub fn is_stopped(self) -> bool {
+        matches!(self, ActiveState::Inactive | ActiveState::Failed)
     }
 }
 
@@ -59,13 +59,13 @@ pub struct Service {
 
 impl Service {
     /// `asked`: the name by which it was looked for, which may be an alias.
-    pub(crate) async fn new(systemd: Systemd, path: OwnedObjectPath, asked: String) -> Result<Service, UnitError> {
+    pub(crate) async fn new(systemd: Systemd, path: OwnedObjectPath, requested: String) -> Result<Service, UnitError> {
         let loaded: String = systemd.property(path.as_str(), UNIT, "LoadState").await?;
         match loaded.as_str() {
             "loaded" => {}
-            "not-found" => return Err(UnitError::Unknown(asked)),
-            "masked" => return Err(UnitError::Masked(asked)),
-            _ => return Err(UnitError::Unusable(asked)),
+            "not-found" => return Err(UnitError::Unknown(requested)),
+            "masked" => return Err(UnitError::Masked(requested)),
+            _ => return Err(UnitError::Unusable(requested)),
         }
         let name = systemd.property(path.as_str(), UNIT, "Id").await?;
         Ok(Service { systemd, path, name })
@@ -76,48 +76,50 @@ impl Service {
         &self.name
     }
 
-    pub async fn activity(&self) -> Result<Activity, UnitError> {
+    pub async fn active_state(&self) -> Result<ActiveState, UnitError> {
         let state: String = self.systemd.property(self.path.as_str(), UNIT, "ActiveState").await?;
-        Ok(Activity::named(&state))
+        Ok(ActiveState::parse(&state))
     }
 
     /// Ends when it runs: at once if it does already.
     pub async fn start(&self) -> Result<(), UnitError> {
-        let result = self.job("StartUnit").await?;
-        match self.activity().await? {
-            Activity::Active => Ok(()),
-            _ => Err(UnitError::NotStarted { service: self.name.clone(), result: self.outcome(result).await }),
+        let result = self.run_job("StartUnit").await?;
+        match self.active_state().await? {
+            ActiveState::Active => Ok(()),
+            _ => Err(UnitError::NotStarted { service: self.name.clone(), result: self.failure_reason(result).await }),
         }
     }
 
     /// Ends when nothing of it runs: at once if nothing does.
     pub async fn stop(&self) -> Result<(), UnitError> {
         let result = tokio::select! {
-            result = self.job("StopUnit") => result?,
-            never = self.stop_ahead_of_own_service() => match never {},
+            result = self.run_job("StopUnit") => result?,
+            never = self.stop_ahead_of_cluster_service() => match never {},
         };
-        match self.activity().await? {
-            activity if activity.is_over() => Ok(()),
-            _ => Err(UnitError::NotStopped { service: self.name.clone(), result: self.outcome(result).await }),
+        match self.active_state().await? {
+            state if state.is_stopped() => Ok(()),
+            _ => Err(UnitError::NotStopped { service: self.name.clone(), result: self.failure_reason(result).await }),
         }
     }
 
     /// A bound service is ordered to stop after the cluster's own, which waits for this stop. So while that one stops, the order is ignored.
-    async fn stop_ahead_of_own_service(&self) -> std::convert::Infallible {
+    async fn stop_ahead_of_cluster_service(&self) -> std::convert::Infallible {
         loop {
-            tokio::time::sleep(ORDER_CHECK).await;
-            if self.activity().await.is_ok_and(Activity::runs) && self.own_service_has_job().await == Ok(true) {
+            tokio::time::sleep(ORDERING_CHECK_INTERVAL).await;
+            if self.active_state().await.is_ok_and(ActiveState::is_running)
+                && self.cluster_service_has_job().await == Ok(true)
+            {
                 let unordered = (self.name.as_str(), "ignore-dependencies");
                 // The next round asks again.
-                drop(self.systemd.ask::<_, OwnedObjectPath>(&self.name, "StopUnit", &unordered).await);
+                drop(self.systemd.call_manager::<_, OwnedObjectPath>(&self.name, "StopUnit", &unordered).await);
             }
         }
     }
 
-    async fn own_service_has_job(&self) -> Result<bool, UnitError> {
+    async fn cluster_service_has_job(&self) -> Result<bool, UnitError> {
         type Job = (u32, String, String, String, OwnedObjectPath, OwnedObjectPath);
-        let jobs: Vec<Job> = self.systemd.ask(OWN_SERVICE, "ListJobs", &()).await?;
-        Ok(jobs.iter().any(|(_, unit, ..)| unit == OWN_SERVICE))
+        let jobs: Vec<Job> = self.systemd.call_manager(CLUSTER_SERVICE, "ListJobs", &()).await?;
+        Ok(jobs.iter().any(|(_, unit, ..)| unit == CLUSTER_SERVICE))
     }
 
     /// It runs a command and is then called active (`Type=oneshot`): what it stands for is outside its control group.
@@ -135,19 +137,20 @@ impl Service {
     pub async fn disable(&self) -> Result<(), UnitError> {
         let (names, until_the_next_boot) = (&[self.name.as_str()][..], false);
         let disabled = self.systemd.call(PATH, MANAGER, "DisableUnitFiles", &(names, until_the_next_boot)).await;
-        disabled.map(drop).map_err(|error| UnitError::of_call(&self.name, error))
+        disabled.map(drop).map_err(|error| UnitError::from_call(&self.name, error))
     }
 
     /// Has a job done, and gives back its result.
-    async fn job(&self, method: &str) -> Result<String, UnitError> {
+    async fn run_job(&self, method: &str) -> Result<String, UnitError> {
         // Before it begins, so that its end is not missed.
-        let mut ended = self.systemd.signals(PATH, MANAGER, "JobRemoved").await?;
-        let job: OwnedObjectPath = self.systemd.ask(&self.name, method, &(self.name.as_str(), "replace")).await?;
+        let mut job_removed = self.systemd.signals(PATH, MANAGER, "JobRemoved").await?;
+        let job: OwnedObjectPath =
+            self.systemd.call_manager(&self.name, method, &(self.name.as_str(), "replace")).await?;
         loop {
-            let body = next(&mut ended).await?.body();
+            let body = next_signal(&mut job_removed).await?.body();
             let removed: zbus::Result<(u32, OwnedObjectPath, String, String)> = body.deserialize();
-            if let Ok((_, of, _, result)) = removed
-                && of == job
+            if let Ok((_, removed_job, _, result)) = removed
+                && removed_job == job
             {
                 return Ok(result);
             }
@@ -155,26 +158,26 @@ impl Service {
     }
 
     /// For people.
-    async fn outcome(&self, of_job: String) -> String {
-        let of_service: Result<String, _> = self.systemd.property(self.path.as_str(), SERVICE, "Result").await;
-        match (of_job.as_str(), of_service.as_deref()) {
+    async fn failure_reason(&self, job_result: String) -> String {
+        let service_result: Result<String, _> = self.systemd.property(self.path.as_str(), SERVICE, "Result").await;
+        match (job_result.as_str(), service_result.as_deref()) {
             ("done", Ok("success")) => "it has ended again".into(),
             ("done" | "failed", Ok(result)) => result.into(),
             // AssertPathExists= and the like.
             ("assert", _) => "a condition in its file or in a drop-in forbids it".into(),
-            _ => of_job,
+            _ => job_result,
         }
     }
 
     /// Ends when its state is of a kind, and says which it is.
-    pub async fn becomes(&self, wanted: impl Fn(Activity) -> bool) -> Result<Activity, UnitError> {
+    pub async fn wait_for_state(&self, predicate: impl Fn(ActiveState) -> bool) -> Result<ActiveState, UnitError> {
         let mut changed = self.systemd.signals(self.path.as_str(), PROPERTIES, "PropertiesChanged").await?;
         loop {
-            let activity = self.activity().await?;
-            if wanted(activity) {
-                return Ok(activity);
+            let state = self.active_state().await?;
+            if predicate(state) {
+                return Ok(state);
             }
-            next(&mut changed).await?;
+            next_signal(&mut changed).await?;
         }
     }
 
@@ -184,7 +187,7 @@ impl Service {
     }
 
     /// `None` when none runs.
-    pub async fn main_process(&self) -> Result<Option<u32>, UnitError> {
+    pub async fn main_pid(&self) -> Result<Option<u32>, UnitError> {
         let process: u32 = self.systemd.property(self.path.as_str(), SERVICE, "MainPID").await?;
         Ok(Some(process).filter(|process| *process != 0))
     }
@@ -196,19 +199,19 @@ impl Service {
     }
 
     /// Where its processes will be once it is started.
-    pub async fn future_control_group(&self) -> Result<PathBuf, UnitError> {
+    pub async fn expected_control_group(&self) -> Result<PathBuf, UnitError> {
         let slice: String = self.systemd.property(self.path.as_str(), SERVICE, "Slice").await?;
         let root: String = self.systemd.property(PATH, MANAGER, "ControlGroup").await?;
-        Ok(below_slice(&root, &slice, &self.name))
+        Ok(cgroup_path(&root, &slice, &self.name))
     }
 
     /// Writes a drop-in, and says whether it is another one than before. It counts after [`Systemd::reload`].
-    pub fn write(&self, lifetime: Lifetime, drop_in: &DropIn) -> Result<bool, UnitError> {
+    pub fn write_drop_in(&self, lifetime: Lifetime, drop_in: &DropIn) -> Result<bool, UnitError> {
         self.systemd.directories.write(lifetime, &self.name, drop_in)
     }
 
     /// Removes a drop-in by its name, and says whether there was one. It counts until [`Systemd::reload`].
-    pub fn remove(&self, lifetime: Lifetime, drop_in: &str) -> Result<bool, UnitError> {
+    pub fn remove_drop_in(&self, lifetime: Lifetime, drop_in: &str) -> Result<bool, UnitError> {
         self.systemd.directories.remove(lifetime, &self.name, drop_in)
     }
 
@@ -218,7 +221,7 @@ impl Service {
 }
 
 /// The bus ends no stream while it is there.
-async fn next(signals: &mut MessageStream) -> Result<zbus::Message, UnitError> {
+async fn next_signal(signals: &mut MessageStream) -> Result<zbus::Message, UnitError> {
     match signals.next().await {
         Some(Ok(signal)) => Ok(signal),
         Some(Err(error)) => Err(UnitError::NoSystemd(error.to_string())),
@@ -227,22 +230,22 @@ async fn next(signals: &mut MessageStream) -> Result<zbus::Message, UnitError> {
 }
 
 /// `a-b.slice` lies in `a.slice` (systemd.slice(5)), and `-.slice` is the root.
-fn below_slice(root: &str, slice: &str, service: &str) -> PathBuf {
+fn cgroup_path(root: &str, slice: &str, service: &str) -> PathBuf {
     let stem = slice.strip_suffix(".slice").unwrap_or(slice);
     let mut path = PathBuf::from("/").join(root.trim_start_matches('/'));
     if stem != "-" {
         let ends = stem.match_indices('-').map(|(end, _)| end).chain([stem.len()]);
         path.extend(ends.map(|end| format!("{}.slice", &stem[..end])));
     }
-    path.join(escaped(service))
+    path.join(cgroup_escape(service))
 }
 
 /// Names that the kernel could take for a file of its own get a `_` in front (`cg_escape` of systemd).
-fn escaped(name: &str) -> String {
-    const OF_THE_KERNEL: &[&str] =
+fn cgroup_escape(name: &str) -> String {
+    const KERNEL_PREFIXES: &[&str] =
         &["blkio", "cgroup", "cpu", "cpuacct", "cpuset", "devices", "freezer", "hugetlb", "io", "memory", "pids"];
     let first = name.split('.').next().unwrap_or(name);
-    match name.starts_with(['_', '.']) || OF_THE_KERNEL.contains(&first) {
+    match name.starts_with(['_', '.']) || KERNEL_PREFIXES.contains(&first) {
         true => format!("_{name}"),
         false => name.to_owned(),
     }
@@ -253,8 +256,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_control_group_follows_from_the_slice() {
-        let path = |root, slice, service| below_slice(root, slice, service).display().to_string();
+    fn cgroup_path_follows_from_slice() {
+        let path = |root, slice, service| cgroup_path(root, slice, service).display().to_string();
         assert_eq!(path("", "system.slice", "web.service"), "/system.slice/web.service");
         assert_eq!(path("", "system-db.slice", "db@1.service"), "/system.slice/system-db.slice/db@1.service");
         assert_eq!(path("/outer", "-.slice", "web.service"), "/outer/web.service");
@@ -262,9 +265,9 @@ mod tests {
     }
 
     #[test]
-    fn a_state_that_is_not_known_is_neither_up_nor_over() {
-        let later = Activity::named("maintenance");
-        assert!(!later.runs() && !later.is_over());
-        assert!(Activity::named("reloading").runs() && Activity::named("failed").is_over());
+    fn unknown_state_is_neither_running_nor_stopped() {
+        let later = ActiveState::parse("maintenance");
+        assert!(!later.is_running() && !later.is_stopped());
+        assert!(ActiveState::parse("reloading").is_running() && ActiveState::parse("failed").is_stopped());
     }
 }

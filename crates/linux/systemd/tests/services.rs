@@ -2,78 +2,78 @@
 
 use std::path::Path;
 use std::time::Duration;
-use systemd::stand_in::StandIn;
-use systemd::{Activity, DropIn, Lifetime, Systemd, UnitError, environment};
+use systemd::fake::FakeSystemd;
+use systemd::{ActiveState, DropIn, Lifetime, Systemd, UnitError, environment};
 
 /// The longest that anything here may take.
 const DEADLINE: Duration = Duration::from_secs(30);
 
 /// A test has a systemd of its own.
-fn with_systemd(test: impl AsyncFnOnce(&StandIn, Systemd)) {
+fn with_systemd(test: impl AsyncFnOnce(&FakeSystemd, Systemd)) {
     let Some(_) = lab::program_or_skip("dbus-daemon") else { return };
-    let stand_in = StandIn::start();
+    let fake = FakeSystemd::start();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     runtime.block_on(async {
-        let systemd = Systemd::connect_to(&stand_in.address).await.unwrap();
-        tokio::time::timeout(DEADLINE, test(&stand_in, systemd)).await.expect("it takes too long");
+        let systemd = Systemd::connect_to(&fake.address).await.unwrap();
+        tokio::time::timeout(DEADLINE, test(&fake, systemd)).await.expect("it takes too long");
     });
 }
 
 #[test]
-fn a_service_is_started_and_stopped_with_its_end_awaited() {
-    with_systemd(async |stand_in, systemd| {
-        stand_in.define("web.service", "sleep 1000");
+fn start_and_stop_wait_for_completion() {
+    with_systemd(async |fake, systemd| {
+        fake.define("web.service", "sleep 1000");
         let service = systemd.service("web").await.unwrap();
-        assert_eq!((service.name(), service.activity().await), ("web.service", Ok(Activity::Inactive)));
-        assert_eq!(service.main_process().await, Ok(None));
+        assert_eq!((service.name(), service.active_state().await), ("web.service", Ok(ActiveState::Inactive)));
+        assert_eq!(service.main_pid().await, Ok(None));
         service.stop().await.expect("what does not run is stopped already");
         service.start().await.unwrap();
-        assert_eq!(service.activity().await, Ok(Activity::Active));
-        let process = service.main_process().await.unwrap().expect("it runs");
+        assert_eq!(service.active_state().await, Ok(ActiveState::Active));
+        let process = service.main_pid().await.unwrap().expect("it runs");
         assert!(Path::new(&format!("/proc/{process}")).exists());
         assert_eq!(systemd.service_of(process).await.unwrap().expect("it is its").name(), "web.service");
         assert!(systemd.service_of(std::process::id()).await.unwrap().is_none());
         service.start().await.expect("what runs is started already");
-        assert_eq!(service.main_process().await, Ok(Some(process)));
+        assert_eq!(service.main_pid().await, Ok(Some(process)));
         service.stop().await.unwrap();
-        assert_eq!(service.activity().await, Ok(Activity::Inactive));
+        assert_eq!(service.active_state().await, Ok(ActiveState::Inactive));
         assert!(!Path::new(&format!("/proc/{process}")).exists());
     });
 }
 
 #[test]
-fn its_processes_are_where_they_were_expected() {
-    with_systemd(async |stand_in, systemd| {
-        stand_in.define("web.service", "sleep 1000");
+fn service_runs_in_expected_cgroup() {
+    with_systemd(async |fake, systemd| {
+        fake.define("web.service", "sleep 1000");
         let service = systemd.service("web").await.unwrap();
-        let expected = service.future_control_group().await.unwrap();
+        let expected = service.expected_control_group().await.unwrap();
         service.start().await.unwrap();
         assert_eq!(service.control_group().await, Ok(Some(expected)));
     });
 }
 
 #[test]
-fn a_death_is_a_signal() {
-    with_systemd(async |stand_in, systemd| {
-        stand_in.define("web.service", "sleep 1000");
+fn killed_service_is_reported_as_failed() {
+    with_systemd(async |fake, systemd| {
+        fake.define("web.service", "sleep 1000");
         let service = systemd.service("web").await.unwrap();
         service.start().await.unwrap();
-        let process = service.main_process().await.unwrap().expect("it runs").cast_signed();
+        let process = service.main_pid().await.unwrap().expect("it runs").cast_signed();
         let followed = service.clone();
-        let dies = async move { followed.becomes(|activity| !activity.runs()).await };
+        let dies = async move { followed.wait_for_state(|activity| !activity.is_running()).await };
         let kills = async {
             let process = rustix::process::Pid::from_raw(process).unwrap();
             rustix::process::kill_process(process, rustix::process::Signal::KILL).unwrap();
         };
-        assert_eq!(tokio::join!(dies, kills).0, Ok(Activity::Failed));
+        assert_eq!(tokio::join!(dies, kills).0, Ok(ActiveState::Failed));
         assert_eq!(service.result().await.as_deref(), Ok("signal"));
     });
 }
 
 #[test]
-fn what_cannot_be_started_says_why() {
-    with_systemd(async |stand_in, systemd| {
-        stand_in.mask("off.service");
+fn masked_and_unknown_services_are_rejected() {
+    with_systemd(async |fake, systemd| {
+        fake.mask("off.service");
         let refused = async |name| systemd.service(name).await.map(|service| service.name().to_owned());
         assert_eq!(refused("off").await, Err(UnitError::Masked("off.service".into())));
         assert_eq!(refused("none").await, Err(UnitError::Unknown("none.service".into())));
@@ -82,34 +82,34 @@ fn what_cannot_be_started_says_why() {
 }
 
 #[test]
-fn drop_ins_count_once_they_are_read() {
-    with_systemd(async |stand_in, systemd| {
-        let file = stand_in.root().join("written");
-        stand_in.define("web.service", &format!("sh -c 'echo \"$GREETING\" >{}; exec sleep 1000'", file.display()));
+fn drop_ins_apply_after_reload() {
+    with_systemd(async |fake, systemd| {
+        let file = fake.root().join("written");
+        fake.define("web.service", &format!("sh -c 'echo \"$GREETING\" >{}; exec sleep 1000'", file.display()));
         let service = systemd.service("web").await.unwrap();
         let drop_in =
             DropIn { name: "test".into(), text: format!("[Service]\n{}", environment([("GREETING", "two words")])) };
-        assert_eq!(service.write(Lifetime::Boot, &drop_in), Ok(true));
+        assert_eq!(service.write_drop_in(Lifetime::Boot, &drop_in), Ok(true));
         systemd.reload().await.unwrap();
         service.start().await.unwrap();
         while std::fs::read_to_string(&file).unwrap_or_default() != "two words\n" {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
-        assert_eq!(service.remove(Lifetime::Boot, "test"), Ok(true));
+        assert_eq!(service.remove_drop_in(Lifetime::Boot, "test"), Ok(true));
     });
 }
 
 #[test]
 fn a_bound_service_starts_only_by_permit() {
-    with_systemd(async |stand_in, systemd| {
-        stand_in.define("web.service", "sleep 1000");
+    with_systemd(async |fake, systemd| {
+        fake.define("web.service", "sleep 1000");
         let service = systemd.service("web").await.unwrap();
         let (node, other) = (Path::new("/var/lib/quorate"), Path::new("/elsewhere"));
         assert_eq!((systemd.bind("web.service", node), systemd.bind("web.service", node)), (Ok(true), Ok(false)));
         assert_eq!((systemd.bound(node), systemd.bound(other)), (vec!["web.service".into()], Vec::new()));
         systemd.reload().await.unwrap();
         assert!(matches!(service.start().await, Err(UnitError::NotStarted { .. })));
-        assert_eq!(service.activity().await, Ok(Activity::Inactive));
+        assert_eq!(service.active_state().await, Ok(ActiveState::Inactive));
         std::fs::create_dir_all(service.permit().parent().unwrap()).unwrap();
         std::fs::write(service.permit(), "").unwrap();
         service.start().await.unwrap();
@@ -123,9 +123,9 @@ fn a_bound_service_starts_only_by_permit() {
 }
 
 #[tokio::test]
-async fn without_systemd_it_is_one_error_at_once() {
-    let folder = tempfile::TempDir::new().unwrap();
-    let address = format!("unix:path={}/none", folder.path().display());
+async fn connect_fails_at_once_without_systemd() {
+    let directory = tempfile::TempDir::new().unwrap();
+    let address = format!("unix:path={}/none", directory.path().display());
     let error = Systemd::connect_to(&address).await.unwrap_err();
     assert!(matches!(error, UnitError::NoSystemd(_)), "{error:?}");
     assert_eq!(error.code().number(), 50);

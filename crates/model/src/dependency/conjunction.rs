@@ -1,8 +1,8 @@
 //! Expressions between groups, and between group sets: "and" only (policies 11.3 to 11.6).
 
-use super::{Reader, Token};
+use super::{Parser, Token};
+use crate::message;
 use crate::message::Refused;
-use crate::say;
 
 /// Reads `[a] and [b]` over names or ids; the empty text has no dependency.
 ///
@@ -10,38 +10,38 @@ use crate::say;
 /// the refusal. Refuses ERROR_INVALID_PARAMETER with the position, in characters from 1; how deep they nest is the user's
 /// affair, so nothing here recurses.
 pub fn parse_all(text: &str, kind: &str) -> Result<Vec<String>, Refused> {
-    let mut reader = Reader { text, at: 0, braces: true };
+    let mut parser = Parser { text, offset: 0, braces: true };
     let mut names = Vec::new();
-    reader.skip_blanks();
-    if reader.at == text.len() {
+    parser.skip_whitespace();
+    if parser.offset == text.len() {
         return Ok(names);
     }
     let mut open: Vec<Token> = Vec::new();
     loop {
         // Where a name is expected.
-        match reader.token()? {
+        match parser.token()? {
             (_, token @ (Token::Open | Token::OpenBrace)) => {
                 open.push(token);
                 continue;
             }
             (_, Token::Name(name)) => names.push(name),
-            (start, _) => return Err(reader.refuse(start, say!(NameExpected { kind }))),
+            (start, _) => return Err(parser.error(start, message!(NameExpected { kind }))),
         }
         // Behind a name, until the next "and".
         loop {
-            match reader.token()? {
+            match parser.token()? {
                 (_, Token::And) => break,
                 (start, Token::Or) => {
-                    return Err(reader.refuse(start, say!(ExpressionNeedsAll { kind })));
+                    return Err(parser.error(start, message!(ExpressionNeedsAll { kind })));
                 }
                 (_, Token::Close) if open.last() == Some(&Token::Open) => drop(open.pop()),
                 (_, Token::CloseBrace) if open.last() == Some(&Token::OpenBrace) => drop(open.pop()),
                 (_, Token::End) if open.is_empty() => return Ok(names),
-                (start, Token::End) => return Err(reader.refuse(start, say!(ParenthesisIsNotClosed))),
+                (start, Token::End) => return Err(parser.error(start, message!(ParenthesisIsNotClosed))),
                 (start, Token::Close | Token::CloseBrace) => {
-                    return Err(reader.refuse(start, say!(ClosesWhatWasNotOpened)));
+                    return Err(parser.error(start, message!(ClosesWhatWasNotOpened)));
                 }
-                (start, _) => return Err(reader.refuse(start, say!(AndOrEndExpected))),
+                (start, _) => return Err(parser.error(start, message!(AndOrEndExpected))),
             }
         }
     }
@@ -60,7 +60,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn reads_the_grammar_and_passes_parentheses_over() {
+    fn parse_all_ignores_parentheses_and_braces() {
         let read = |text: &str| parse_all(text, "group").unwrap_or_else(|refusal| panic!("{text}: {refusal}"));
         assert_eq!(read(" \t"), Vec::<String>::new());
         for text in ["[a]", "([a])", "{[a]}", "(([a]))", "{ ( [a] ) }"] {
@@ -73,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_the_rest_and_says_where() {
+    fn parse_all_errors_report_their_position() {
         for (text, position) in [
             ("a", 1),
             ("[a", 1),
@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn a_million_parentheses_are_no_burden() {
+    fn deep_nesting_does_not_overflow_the_stack() {
         let deep = 1_000_000;
         assert!(parse_all(&"(".repeat(deep), "group").is_err());
         let text = format!("{}[a]{}", "({".repeat(deep), "})".repeat(deep));
@@ -107,12 +107,12 @@ mod tests {
 
     proptest! {
         #[test]
-        fn reads_what_it_writes(names in vec("[^\\]]{0,6}x", 0..5)) {
+        fn conjunction_round_trips(names in vec("[^\\]]{0,6}x", 0..5)) {
             prop_assert_eq!(parse_all(&write_all(&names), "group"), Ok(names));
         }
 
         #[test]
-        fn reads_any_text_without_harm(text in "[\\[\\](){} aor&nd]{0,40}") {
+        fn arbitrary_text_does_not_panic(text in "[\\[\\](){} aor&nd]{0,40}") {
             if let Ok(names) = parse_all(&text, "group") {
                 prop_assert_eq!(parse_all(&write_all(&names), "group"), Ok(names));
             }

@@ -30,13 +30,13 @@ impl HiveBuilder {
     /// Opens a key; the values that follow are its own.
     pub fn key(&mut self, path: &str, last_write: WallTime, security: Option<Bytes>) -> Result<(), Refused> {
         let (parent, name) = path.rsplit_once('\\').unwrap_or(("", path));
-        check_key_name(path, name).map_err(damaged)?;
+        check_key_name(path, name).map_err(invalid_data)?;
         while self.path != parent {
             if !self.close() {
                 return Err(out_of_order("key", path));
             }
         }
-        if self.open.len() > super::DEPTH || self.last().subkeys.contains_key(&Probe::new(name)) {
+        if self.open.len() > super::DEPTH_MAX || self.last().subkeys.contains_key(&Probe::new(name)) {
             return Err(out_of_order("key", path));
         }
         self.open.push(Key::new(name, last_write, security));
@@ -46,7 +46,7 @@ impl HiveBuilder {
 
     /// Adds a value to the key opened last.
     pub fn value(&mut self, name: &str, value: Value) -> Result<(), Refused> {
-        check_value(name, &value).map_err(damaged)?;
+        check_value(name, &value).map_err(invalid_data)?;
         let entry = NamedValue { name: Arc::from(name), value };
         match self.last().values.insert(fold(name), Arc::new(entry)) {
             None => Ok(()),
@@ -76,11 +76,11 @@ impl HiveBuilder {
     }
 }
 
-fn damaged(refused: Refused) -> Refused {
+fn invalid_data(refused: Refused) -> Refused {
     Refused { code: Win32Code::ERROR_INVALID_DATA, ..refused }
 }
 
 fn out_of_order(what: &str, name: &str) -> Refused {
     let message = format!("The snapshot has the {what} \"{}\" twice or in the wrong place", shorten(name));
-    Refused::new(Win32Code::ERROR_INVALID_DATA, Message::words(message))
+    Refused::new(Win32Code::ERROR_INVALID_DATA, Message::from_text(message))
 }

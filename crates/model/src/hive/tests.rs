@@ -14,12 +14,12 @@ fn code<T: std::fmt::Debug>(result: Result<T, Refused>) -> u32 {
 
 /// What the hive must do, written in the plainest way: a map from folded path to the key.
 #[derive(Clone, Default, PartialEq, Debug)]
-struct PlainHive {
-    keys: BTreeMap<Vec<String>, PlainKey>,
+struct ReferenceHive {
+    keys: BTreeMap<Vec<String>, ReferenceKey>,
 }
 
 #[derive(Clone, Default, PartialEq, Debug)]
-struct PlainKey {
+struct ReferenceKey {
     path: String,
     values: BTreeMap<String, (String, Value)>,
     last_write: u64,
@@ -30,25 +30,25 @@ fn folded_path(path: &str) -> Vec<String> {
     names(path).map(|name| fold_text(name).into_owned()).collect()
 }
 
-impl PlainHive {
-    fn new() -> PlainHive {
-        PlainHive { keys: BTreeMap::from([(Vec::new(), PlainKey::default())]) }
+impl ReferenceHive {
+    fn new() -> ReferenceHive {
+        ReferenceHive { keys: BTreeMap::from([(Vec::new(), ReferenceKey::default())]) }
     }
 
     fn create_key(&mut self, path: &str, now: u64) -> bool {
         let mut created = false;
-        let mut above: (Vec<String>, String) = Default::default();
+        let mut parent: (Vec<String>, String) = Default::default();
         for name in names(path) {
-            let mut folded = above.0.clone();
+            let mut folded = parent.0.clone();
             folded.push(fold_text(name).into_owned());
-            let full = join(&above.1, name);
+            let full = join(&parent.1, name);
             created = !self.keys.contains_key(&folded);
             if created {
-                self.keys.get_mut(&above.0).unwrap().last_write = now;
+                self.keys.get_mut(&parent.0).unwrap().last_write = now;
             }
             let key = self.keys.entry(folded.clone());
-            let key = key.or_insert_with(|| PlainKey { path: full, last_write: now, ..Default::default() });
-            above = (folded, key.path.clone());
+            let key = key.or_insert_with(|| ReferenceKey { path: full, last_write: now, ..Default::default() });
+            parent = (folded, key.path.clone());
         }
         created
     }
@@ -71,8 +71,8 @@ impl PlainHive {
         let key = self.keys.get_mut(&folded_path(path)).ok_or(2u32)?;
         key.last_write = now;
         let folded = fold_text(name).into_owned();
-        let kept = key.values.get(&folded).map_or(name, |old| &old.0).to_owned();
-        Ok(key.values.insert(folded, (kept, value)).map(|old| old.1))
+        let saved = key.values.get(&folded).map_or(name, |old| &old.0).to_owned();
+        Ok(key.values.insert(folded, (saved, value)).map(|old| old.1))
     }
 
     fn delete_value(&mut self, path: &str, name: &str, now: u64) -> Result<Option<Value>, u32> {
@@ -92,7 +92,7 @@ impl PlainHive {
 }
 
 /// The hive, read out through its public face.
-fn read_out(hive: &Hive) -> PlainHive {
+fn to_reference(hive: &Hive) -> ReferenceHive {
     let mut keys = BTreeMap::new();
     let mut order = Vec::new();
     for (path, key) in hive.walk() {
@@ -103,15 +103,15 @@ fn read_out(hive: &Hive) -> PlainHive {
         assert_eq!(values.len(), key.value_count());
         let (last_write, security) = (key.last_write().0, key.security().cloned());
         order.push(folded_path(&path));
-        keys.insert(folded_path(&path), PlainKey { path, values, last_write, security });
+        keys.insert(folded_path(&path), ReferenceKey { path, values, last_write, security });
     }
     assert!(order.is_sorted(), "parents come first, siblings in folded order");
     assert_eq!(order.len(), keys.len());
-    PlainHive { keys }
+    ReferenceHive { keys }
 }
 
 #[derive(Clone, Debug)]
-enum Step {
+enum HiveOp {
     CreateKey(String),
     DeleteKey(String, bool),
     SetValue(String, String, Value),
@@ -134,40 +134,40 @@ fn any_value() -> impl Strategy<Value = Value> {
     ]
 }
 
-fn any_step() -> impl Strategy<Value = Step> {
+fn any_step() -> impl Strategy<Value = HiveOp> {
     let value_name = || prop::sample::select(vec!["", "x", "X", "Name", "name"]).prop_map(str::to_owned);
     prop_oneof![
-        4 => any_path().prop_map(Step::CreateKey),
-        1 => (any_path(), any::<bool>()).prop_map(|(path, tree)| Step::DeleteKey(path, tree)),
-        4 => (any_path(), value_name(), any_value()).prop_map(|(path, name, value)| Step::SetValue(path, name, value)),
-        1 => (any_path(), value_name()).prop_map(|(path, name)| Step::DeleteValue(path, name)),
+        4 => any_path().prop_map(HiveOp::CreateKey),
+        1 => (any_path(), any::<bool>()).prop_map(|(path, tree)| HiveOp::DeleteKey(path, tree)),
+        4 => (any_path(), value_name(), any_value()).prop_map(|(path, name, value)| HiveOp::SetValue(path, name, value)),
+        1 => (any_path(), value_name()).prop_map(|(path, name)| HiveOp::DeleteValue(path, name)),
         1 => (any_path(), any::<Option<[u8; 2]>>())
-            .prop_map(|(path, security)| Step::SetSecurity(path, security.map(|s| Bytes::copy_from_slice(&s)))),
+            .prop_map(|(path, security)| HiveOp::SetSecurity(path, security.map(|s| Bytes::copy_from_slice(&s)))),
     ]
 }
 
-fn take(hive: &mut Hive, plain: &mut PlainHive, step: Step, now: u64) {
+fn apply_step(hive: &mut Hive, reference: &mut ReferenceHive, step: HiveOp, now: u64) {
     let number = |refusal: Refused| refusal.code.number();
     match step {
-        Step::CreateKey(path) => assert_eq!(hive.create_key(&path, at(now)), Ok(plain.create_key(&path, now))),
-        Step::DeleteKey(path, tree) => {
-            assert_eq!(hive.delete_key(&path, tree, at(now)).map_err(number), plain.delete_key(&path, tree, now))
+        HiveOp::CreateKey(path) => assert_eq!(hive.create_key(&path, at(now)), Ok(reference.create_key(&path, now))),
+        HiveOp::DeleteKey(path, tree) => {
+            assert_eq!(hive.delete_key(&path, tree, at(now)).map_err(number), reference.delete_key(&path, tree, now))
         }
-        Step::SetValue(path, name, value) => {
+        HiveOp::SetValue(path, name, value) => {
             let checked = hive.check_change_value(&path, &name, Some(&value)).map(|old| old.cloned()).map_err(number);
             let done = hive.set_value(&path, &name, value.clone(), at(now)).map_err(number);
             assert_eq!(checked, done);
-            assert_eq!(done, plain.set_value(&path, &name, value, now));
+            assert_eq!(done, reference.set_value(&path, &name, value, now));
         }
-        Step::DeleteValue(path, name) => {
+        HiveOp::DeleteValue(path, name) => {
             let checked = hive.check_change_value(&path, &name, None).map(|old| old.cloned()).map_err(number);
             let done = hive.delete_value(&path, &name, at(now)).map_err(number);
             assert_eq!(checked, done);
-            assert_eq!(done, plain.delete_value(&path, &name, now));
+            assert_eq!(done, reference.delete_value(&path, &name, now));
         }
-        Step::SetSecurity(path, security) => assert_eq!(
+        HiveOp::SetSecurity(path, security) => assert_eq!(
             hive.set_security(&path, security.clone(), at(now)).map_err(number),
-            plain.set_security(&path, security, now)
+            reference.set_security(&path, security, now)
         ),
     }
 }
@@ -187,41 +187,41 @@ fn rebuild(hive: &Hive) -> Result<Hive, Refused> {
 
 proptest! {
     #[test]
-    fn does_what_a_plain_map_does(steps in vec(any_step(), 0..60)) {
-        let (mut hive, mut plain) = (Hive::new(at(0)), PlainHive::new());
+    fn hive_matches_reference_model(steps in vec(any_step(), 0..60)) {
+        let (mut hive, mut reference) = (Hive::new(at(0)), ReferenceHive::new());
         for (now, step) in steps.into_iter().enumerate() {
-            take(&mut hive, &mut plain, step, now as u64 + 1);
+            apply_step(&mut hive, &mut reference, step, now as u64 + 1);
         }
-        prop_assert_eq!(read_out(&hive), plain);
+        prop_assert_eq!(to_reference(&hive), reference);
         prop_assert_eq!(rebuild(&hive).unwrap(), hive);
     }
 
     #[test]
-    fn clones_do_not_see_each_other(steps in vec(any_step(), 0..30), left in vec(any_step(), 0..30), right in vec(any_step(), 0..30)) {
-        let (mut hive, mut plain) = (Hive::new(at(0)), PlainHive::new());
+    fn clones_are_independent(steps in vec(any_step(), 0..30), left in vec(any_step(), 0..30), right in vec(any_step(), 0..30)) {
+        let (mut hive, mut reference) = (Hive::new(at(0)), ReferenceHive::new());
         for step in steps {
-            take(&mut hive, &mut plain, step, 1);
+            apply_step(&mut hive, &mut reference, step, 1);
         }
-        let (mut other_hive, mut other_plain) = (hive.clone(), plain.clone());
-        let (kept, before) = (hive.clone(), read_out(&hive));
+        let (mut other_hive, mut other_reference) = (hive.clone(), reference.clone());
+        let (saved, before) = (hive.clone(), to_reference(&hive));
         for (a, b) in left.into_iter().zip(right) {
-            take(&mut hive, &mut plain, a, 2);
-            take(&mut other_hive, &mut other_plain, b, 3);
+            apply_step(&mut hive, &mut reference, a, 2);
+            apply_step(&mut other_hive, &mut other_reference, b, 3);
         }
-        prop_assert_eq!(read_out(&hive), plain);
-        prop_assert_eq!(read_out(&other_hive), other_plain);
-        prop_assert_eq!(read_out(&kept), before);
+        prop_assert_eq!(to_reference(&hive), reference);
+        prop_assert_eq!(to_reference(&other_hive), other_reference);
+        prop_assert_eq!(to_reference(&saved), before);
     }
 }
 
 /// Wide keys, so that the maps below grow to several levels and shrink again.
-fn any_wide_step() -> impl Strategy<Value = Step> {
+fn any_wide_step() -> impl Strategy<Value = HiveOp> {
     let name = || (0u32..300).prop_map(|n| format!("a common beginning {n}"));
     prop_oneof![
-        3 => name().prop_map(Step::CreateKey),
-        2 => name().prop_map(|name| Step::DeleteKey(name, false)),
-        3 => (name(), any_value()).prop_map(|(name, value)| Step::SetValue(String::new(), name, value)),
-        2 => name().prop_map(|name| Step::DeleteValue(String::new(), name)),
+        3 => name().prop_map(HiveOp::CreateKey),
+        2 => name().prop_map(|name| HiveOp::DeleteKey(name, false)),
+        3 => (name(), any_value()).prop_map(|(name, value)| HiveOp::SetValue(String::new(), name, value)),
+        2 => name().prop_map(|name| HiveOp::DeleteValue(String::new(), name)),
     ]
 }
 
@@ -229,23 +229,23 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(16))]
 
     #[test]
-    fn wide_keys_do_what_a_plain_map_does(first in vec(any_wide_step(), 0..1000), then in vec(any_wide_step(), 0..1000)) {
-        let (mut hive, mut plain) = (Hive::new(at(0)), PlainHive::new());
+    fn wide_keys_match_reference_model(first in vec(any_wide_step(), 0..1000), then in vec(any_wide_step(), 0..1000)) {
+        let (mut hive, mut reference) = (Hive::new(at(0)), ReferenceHive::new());
         for step in first {
-            take(&mut hive, &mut plain, step, 1);
+            apply_step(&mut hive, &mut reference, step, 1);
         }
-        let (kept_hive, kept_plain) = (hive.clone(), plain.clone());
+        let (saved_hive, saved_reference) = (hive.clone(), reference.clone());
         for step in then {
-            take(&mut hive, &mut plain, step, 2);
+            apply_step(&mut hive, &mut reference, step, 2);
         }
-        prop_assert_eq!(read_out(&hive), plain);
-        prop_assert_eq!(read_out(&kept_hive), kept_plain);
+        prop_assert_eq!(to_reference(&hive), reference);
+        prop_assert_eq!(to_reference(&saved_hive), saved_reference);
         prop_assert_eq!(rebuild(&hive).unwrap(), hive);
     }
 }
 
 #[test]
-fn names_keep_the_case_in_which_they_were_made() {
+fn names_preserve_their_case() {
     let mut hive = Hive::new(at(0));
     assert_eq!(hive.create_key("Groups\\Größe", at(1)), Ok(true));
     assert_eq!(hive.create_key("GROUPS\\GRÖßE", at(2)), Ok(false));
@@ -259,15 +259,15 @@ fn names_keep_the_case_in_which_they_were_made() {
 }
 
 #[test]
-fn bad_paths_and_names_are_refused_and_change_nothing() {
+fn invalid_paths_and_names_change_nothing() {
     let mut hive = Hive::new(at(0));
     let before = hive.clone();
     let long = "x".repeat(256);
-    let deep = ["k"; DEPTH + 1].join("\\");
+    let deep = ["k"; DEPTH_MAX + 1].join("\\");
     for path in ["\\", "\\a", "a\\", "a\\\\b", "a\0", &long, &deep] {
         assert_eq!(code(hive.create_key(path, at(1))), 87, "{path:?}");
     }
-    assert_eq!(code(hive.set_value("", &"x".repeat(VALUE_NAME_UNITS + 1), Value::Dword(1), at(1))), 87);
+    assert_eq!(code(hive.set_value("", &"x".repeat(VALUE_NAME_UNITS_MAX + 1), Value::Dword(1), at(1))), 87);
     assert_eq!(code(hive.set_value("a", "x", Value::Dword(1), at(1))), 2);
     assert_eq!(code(hive.delete_value("a", "x", at(1))), 2);
     assert_eq!(code(hive.delete_key("a", true, at(1))), 2);
@@ -277,11 +277,11 @@ fn bad_paths_and_names_are_refused_and_change_nothing() {
     assert_eq!(code(hive.create_key(&"🙂".repeat(128), at(1))), 87);
     assert_eq!(hive.create_key(&"🙂".repeat(127), at(1)), Ok(true));
     assert_eq!(hive.create_key(&"x".repeat(255), at(1)), Ok(true));
-    assert_eq!(hive.create_key(&["k"; DEPTH].join("\\"), at(1)), Ok(true));
+    assert_eq!(hive.create_key(&["k"; DEPTH_MAX].join("\\"), at(1)), Ok(true));
 }
 
 #[test]
-fn a_value_has_at_most_one_mebibyte() {
+fn value_size_is_limited_to_one_mebibyte() {
     let mut hive = Hive::new(at(0));
     let largest = Value::Binary(vec![0; VALUE_BYTES].into());
     assert_eq!(hive.set_value("", "v", largest.clone(), at(1)), Ok(None));
@@ -293,7 +293,7 @@ fn a_value_has_at_most_one_mebibyte() {
 }
 
 #[test]
-fn a_descriptor_holds_for_the_keys_below() {
+fn subkeys_inherit_the_descriptor() {
     let mut hive = Hive::new(at(0));
     hive.create_key("a\\b\\c", at(1)).unwrap();
     let [root, own] = [Bytes::from_static(b"root"), Bytes::from_static(b"own")];
@@ -307,7 +307,7 @@ fn a_descriptor_holds_for_the_keys_below() {
 }
 
 #[test]
-fn a_snapshot_that_no_hive_wrote_is_refused() {
+fn builder_rejects_invalid_snapshots() {
     let start = || HiveBuilder::new(at(0), None);
     let add = |builder: &mut HiveBuilder, path: &str| builder.key(path, at(0), None);
     assert_eq!(code(add(&mut start(), "a\\b")), 13, "its parent is missing");
@@ -319,23 +319,23 @@ fn a_snapshot_that_no_hive_wrote_is_refused() {
     assert_eq!(code(add(&mut builder, "A")), 13);
     add(&mut builder, "b").unwrap();
     assert_eq!(code(add(&mut builder, "a\\c")), 13, "\"a\" was closed");
-    let deep = (1..=DEPTH + 1).map(|depth| vec!["k"; depth].join("\\"));
+    let deep = (1..=DEPTH_MAX + 1).map(|depth| vec!["k"; depth].join("\\"));
     let mut builder = start();
     let refused = deep.map(|path| builder.key(&path, at(0), None)).filter(Result::is_err).count();
     assert_eq!(refused, 1);
 }
 
 #[test]
-fn a_key_is_the_very_same_until_something_in_it_changes() {
+fn shared_key_is_stable_until_it_changes() {
     let mut hive = Hive::new(at(0));
     for path in ["a\\b", "c"] {
         hive.create_key(path, at(1)).unwrap();
     }
-    let kept = hive.shared_key("A").expect("it is there");
-    let is_kept = |hive: &Hive| hive.shared_key("a").is_some_and(|key| Arc::ptr_eq(&key, &kept));
+    let saved = hive.shared_key("A").expect("it is there");
+    let is_same = |hive: &Hive| hive.shared_key("a").is_some_and(|key| Arc::ptr_eq(&key, &saved));
     hive.set_value("c", "x", Value::Dword(1), at(2)).unwrap();
-    assert!(is_kept(&hive));
+    assert!(is_same(&hive));
     hive.set_value("a\\b", "x", Value::Dword(1), at(3)).unwrap();
-    assert!(!is_kept(&hive));
+    assert!(!is_same(&hive));
     assert_eq!(hive.shared_key("x"), None);
 }

@@ -399,26 +399,26 @@ events! {
 
 #[cfg(test)]
 mod tests {
-    use super::super::sentences::ROWS;
     use super::*;
+    use crate::message::table::ROWS;
 
     /// Whole sentences that are only ever a part of another one.
-    const PARTS: &[u32] = &[366];
+    const FRAGMENTS: &[u32] = &[366];
 
     #[test]
-    fn every_sentence_that_is_an_event_has_its_row() {
+    fn every_event_has_a_catalogue_row() {
         // Only an event is told with a full stop; what follows it is a part that may be empty.
         let is_event = |text: &str| text.ends_with('.') || text.contains(".{");
         let missing: Vec<u32> = ROWS
             .iter()
-            .filter(|(number, text)| is_event(text) && !PARTS.contains(number) && event_kind(*number).is_none())
+            .filter(|(number, text)| is_event(text) && !FRAGMENTS.contains(number) && event_kind(*number).is_none())
             .map(|(number, _)| *number)
             .collect();
         assert!(missing.is_empty(), "catalogue.rs has no row for the events {missing:?}");
     }
 
     #[test]
-    fn rows_are_in_order_and_have_their_sentences() {
+    fn catalogue_is_sorted_and_matches_the_message_table() {
         assert!(EVENTS.is_sorted_by(|one, next| one.number < next.number));
         for kind in EVENTS {
             assert!(ROWS.iter().any(|(number, _)| *number == kind.number), "there is no sentence {}", kind.number);

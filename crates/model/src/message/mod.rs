@@ -6,58 +6,58 @@
 //! To say something new, add a row with the next number to the table and write `say!(NameOfTheRow { fact, other: value })`. A row is never
 //! removed and keeps its number and its facts, because logs and snapshots have it; its words may change at any time.
 
+mod argument;
 mod catalogue;
-mod fact;
 mod refused;
-mod rows;
-mod sentences;
+mod table;
+mod table_macro;
 
+pub use argument::{CountUnit, MessageArg, NamedObject, ObjectId, ToMessageArg, capitalized};
 pub use catalogue::{EVENTS, EventKind, event_kind};
-pub use fact::{Counted, Fact, Named, ObjectId, ToFact, capitalized};
 pub use refused::Refused;
-pub use sentences::Sentence;
+pub use table::MessageKind;
 
 use std::fmt;
 use std::sync::Arc;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Message(Arc<Sentence>);
+pub struct Message(Arc<MessageKind>);
 
 impl Message {
-    pub fn sentence(&self) -> &Sentence {
+    pub fn id(&self) -> &MessageKind {
         &self.0
     }
 
     /// Words that are kept as they are: those of a resource type, and what was said before sentences were data.
-    pub fn words(text: impl Into<String>) -> Message {
-        Sentence::Words { text: Fact::Text(text.into()) }.into()
+    pub fn from_text(text: impl Into<String>) -> Message {
+        MessageKind::Words { text: MessageArg::Text(text.into()) }.into()
     }
 
     /// The words alone, as they are read now.
     #[must_use]
-    pub fn in_words(&self) -> Message {
-        match self.sentence() {
-            Sentence::Words { .. } => self.clone(),
-            _ => Message::words(self.to_string()),
+    pub fn to_plain_text(&self) -> Message {
+        match self.id() {
+            MessageKind::Words { .. } => self.clone(),
+            _ => Message::from_text(self.to_string()),
         }
     }
 
     pub fn is_empty(&self) -> bool {
-        matches!(self.sentence(), Sentence::Words { text: Fact::Text(text) } if text.is_empty())
+        matches!(self.id(), MessageKind::Words { text: MessageArg::Text(text) } if text.is_empty())
     }
 
     /// Whether it tells of changed settings: nothing that runs is as it is because of that alone.
-    pub fn is_about_settings(&self) -> bool {
-        match self.sentence() {
-            Sentence::AboutObject { .. }
-            | Sentence::WasRenamed { .. }
-            | Sentence::PropertyWasSet { .. }
-            | Sentence::PropertyWasSetFrom { .. }
-            | Sentence::PropertyWasRemoved { .. }
-            | Sentence::PropertyWasRemovedFrom { .. }
-            | Sentence::PropertiesWereChanged { .. } => true,
+    pub fn is_settings_change(&self) -> bool {
+        match self.id() {
+            MessageKind::AboutObject { .. }
+            | MessageKind::WasRenamed { .. }
+            | MessageKind::PropertyWasSet { .. }
+            | MessageKind::PropertyWasSetFrom { .. }
+            | MessageKind::PropertyWasRemoved { .. }
+            | MessageKind::PropertyWasRemovedFrom { .. }
+            | MessageKind::PropertiesWereChanged { .. } => true,
             // What was said at the first functional level is kept in words.
-            Sentence::Words { text: Fact::Text(text) } => {
+            MessageKind::Words { text: MessageArg::Text(text) } => {
                 text.starts_with("Property ") || text.starts_with("Properties ")
             }
             _ => false,
@@ -66,19 +66,19 @@ impl Message {
 
     /// As a part of a sentence that goes on.
     #[must_use]
-    pub fn without_stop(self) -> Message {
-        match self.sentence() {
-            Sentence::Words { text: Fact::Text(text) } if text.ends_with('.') => {
-                Message::words(text.trim_end_matches('.'))
+    pub fn without_full_stop(self) -> Message {
+        match self.id() {
+            MessageKind::Words { text: MessageArg::Text(text) } if text.ends_with('.') => {
+                Message::from_text(text.trim_end_matches('.'))
             }
             _ => self,
         }
     }
 }
 
-impl From<Sentence> for Message {
-    fn from(sentence: Sentence) -> Message {
-        Message(Arc::new(sentence))
+impl From<MessageKind> for Message {
+    fn from(id: MessageKind) -> Message {
+        Message(Arc::new(id))
     }
 }
 
@@ -90,19 +90,19 @@ impl fmt::Display for Message {
 
 /// Names a row of the table of sentences and its facts, like the fields of a structure.
 #[macro_export]
-macro_rules! say {
+macro_rules! message {
     ($name:ident) => {
-        $crate::message::Message::from($crate::message::Sentence::$name {})
+        $crate::message::Message::from($crate::message::MessageKind::$name {})
     };
     ($name:ident { $($field:ident $(: $value:expr)?),* $(,)? }) => {
-        $crate::message::Message::from($crate::message::Sentence::$name {
-            $($field: $crate::say!(@fact $field $(, $value)?)),*
+        $crate::message::Message::from($crate::message::MessageKind::$name {
+            $($field: $crate::message!(@arg $field $(, $value)?)),*
         })
     };
-    (@fact $field:ident) => {
-        $crate::message::ToFact::to_fact(&$field)
+    (@arg $field:ident) => {
+        $crate::message::ToMessageArg::to_message_arg(&$field)
     };
-    (@fact $field:ident, $value:expr) => {
-        $crate::message::ToFact::to_fact(&$value)
+    (@arg $field:ident, $value:expr) => {
+        $crate::message::ToMessageArg::to_message_arg(&$value)
     };
 }

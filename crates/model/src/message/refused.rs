@@ -1,7 +1,7 @@
 //! A refusal as it is decided and remembered.
 
 use super::Message;
-use crate::{Refusal, Win32Code, say};
+use crate::{Refusal, Win32Code, message};
 use std::fmt;
 
 /// Becomes a [`Refusal`] where it is read.
@@ -27,7 +27,7 @@ impl Refused {
     /// A refusal of one step of several, counted from 0, that were to be done together.
     #[must_use]
     pub fn of_step(self, step: usize) -> Refused {
-        Refused { message: say!(StepWasRefused { step: step + 1, why: self.message }), ..self }
+        Refused { message: message!(StepWasRefused { step: step + 1, why: self.message }), ..self }
     }
 }
 
@@ -39,7 +39,7 @@ impl From<Refused> for Refusal {
 
 impl From<Refusal> for Refused {
     fn from(refusal: Refusal) -> Refused {
-        Refused { code: refusal.code, message: Message::words(refusal.message), next: refusal.next }
+        Refused { code: refusal.code, message: Message::from_text(refusal.message), next: refusal.next }
     }
 }
 

@@ -19,7 +19,7 @@ pub fn markdown(table: &[Property]) -> String {
             with_unit(property, default(property)),
             with_unit(property, range(property)),
             property.level.to_string(),
-            meaning(property),
+            description(property),
         ];
         let cells: Vec<String> = cells.iter().map(|cell| cell.replace('|', "\\|")).collect();
         writeln!(text, "| {} |", cells.join(" | ")).expect("a String takes all text");
@@ -49,7 +49,7 @@ fn with_unit(property: &Property, cell: String) -> String {
     }
 }
 
-fn meaning(property: &Property) -> String {
+fn description(property: &Property) -> String {
     let required = if property.required { "; must be set before the resource comes online" } else { "" };
     format!("{}{required}", property.meaning)
 }

@@ -4,35 +4,35 @@ use super::row::ALL_BITS;
 use super::{Property, Range};
 
 /// In milliseconds, by the letters that stand for them.
-const UNITS_OF_TIME: &[(&str, u64)] =
+const TIME_UNITS: &[(&str, u64)] =
     &[("ms", 1), ("s", 1_000), ("m", 60_000), ("min", 60_000), ("h", 3_600_000), ("d", 86_400_000)];
 
 /// Decimal, hexadecimal, or -1 for all bits. Where the table says more of the property: `yes` and `no` of a switch, the word that it has for a
 /// number, and a length of time with its unit, as `24h`.
-pub fn read_number(written: &str, row: Option<&Property>) -> Option<u64> {
-    let text = written.trim();
+pub fn parse_number(input: &str, row: Option<&Property>) -> Option<u64> {
+    let text = input.trim();
     if text == "-1" {
         return Some(ALL_BITS);
     }
     let digits = text.strip_prefix("0x").or_else(|| text.strip_prefix("0X"));
     let number = digits.map_or_else(|| text.parse().ok(), |digits| u64::from_str_radix(digits, 16).ok());
-    number.or_else(|| row.and_then(|row| word(text, row).or_else(|| time(text, row.unit))))
+    number.or_else(|| row.and_then(|row| parse_label(text, row).or_else(|| parse_duration(text, row.unit))))
 }
 
-fn word(text: &str, row: &Property) -> Option<u64> {
+fn parse_label(text: &str, row: &Property) -> Option<u64> {
     let (is_switch, words): (_, &[_]) = match row.range {
         Range::Within(0, 1) => (true, &[]),
         Range::Listed(words) => (words.iter().map(|(number, _)| *number).eq([0, 1]), words),
         Range::WithinOr(_, _, words) => (false, words),
         _ => (false, &[]),
     };
-    let known = words.iter().find(|(_, meaning)| word_of(meaning).eq_ignore_ascii_case(text));
-    known.map(|(number, _)| *number).or_else(|| read_switch(text).filter(|_| is_switch).map(u64::from))
+    let known = words.iter().find(|(_, label)| short_label(label).eq_ignore_ascii_case(text));
+    known.map(|(number, _)| *number).or_else(|| parse_switch(text).filter(|_| is_switch).map(u64::from))
 }
 
 /// Only what is a whole number of the property's own unit.
-fn time(text: &str, unit: &str) -> Option<u64> {
-    let length_of = |unit: &str| UNITS_OF_TIME.iter().find(|(name, _)| *name == unit).map(|(_, ms)| *ms);
+fn parse_duration(text: &str, unit: &str) -> Option<u64> {
+    let length_of = |unit: &str| TIME_UNITS.iter().find(|(name, _)| *name == unit).map(|(_, ms)| *ms);
     let digits = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
     let ms = digits.trim_end().parse::<u64>().ok()?.checked_mul(length_of(&text[digits.len()..])?)?;
     let own_ms = length_of(unit)?;
@@ -40,18 +40,18 @@ fn time(text: &str, unit: &str) -> Option<u64> {
 }
 
 /// The word that the table has for a number; empty where it has none.
-pub fn number_word(row: &'static Property, number: u64) -> &'static str {
+pub fn value_label(row: &'static Property, number: u64) -> &'static str {
     let (Range::Listed(words) | Range::WithinOr(_, _, words)) = row.range else { return "" };
-    words.iter().find(|(other, _)| *other == number).map_or("", |(_, meaning)| word_of(meaning))
+    words.iter().find(|(other, _)| *other == number).map_or("", |(_, label)| short_label(label))
 }
 
 /// What a table says of a number may go on behind a colon.
-fn word_of(meaning: &str) -> &str {
-    meaning.split(':').next().unwrap_or(meaning)
+fn short_label(label: &str) -> &str {
+    label.split(':').next().unwrap_or(label)
 }
 
 /// What people write for yes and no.
-pub fn read_switch(written: &str) -> Option<bool> {
+pub fn parse_switch(input: &str) -> Option<bool> {
     const WORDS: [(&str, bool); 8] = [
         ("true", true),
         ("yes", true),
@@ -62,11 +62,11 @@ pub fn read_switch(written: &str) -> Option<bool> {
         ("off", false),
         ("0", false),
     ];
-    WORDS.into_iter().find(|(word, _)| word.eq_ignore_ascii_case(written.trim())).map(|(_, on)| on)
+    WORDS.into_iter().find(|(spelling, _)| spelling.eq_ignore_ascii_case(input.trim())).map(|(_, on)| on)
 }
 
 /// What a number may be: `0 to 1193 h`.
-pub fn numbers_of(row: Option<&Property>) -> String {
+pub fn describe_range(row: Option<&Property>) -> String {
     match row {
         Some(row) if row.range != Range::Any && row.unit.is_empty() => row.range.to_string(),
         Some(row) if row.range != Range::Any => format!("{} {}", row.range, row.unit),
@@ -82,14 +82,15 @@ mod tests {
     use crate::property::{find, table};
 
     #[test]
-    fn a_time_may_have_its_unit() {
-        let read = |kind, name: &str, text: &str| read_number(text, Some(find(table(kind), name).expect("a property")));
+    fn durations_accept_units() {
+        let read =
+            |kind, name: &str, text: &str| parse_number(text, Some(find(table(kind), name).expect("a property")));
         let period = |text: &str| read(ObjectKind::Group, "FailoverPeriod", text);
         assert_eq!([period("24"), period("24h"), period("2 d")], [Some(24), Some(24), Some(48)]);
         assert_eq!([period("90m"), period("h"), period("24x"), period("99999999999999999999h")], [None; 4]);
         let delay = |text: &str| read(ObjectKind::Resource, "RestartDelay", text);
         assert_eq!([delay("2s"), delay("15min"), delay("500ms")], [Some(2_000), Some(900_000), Some(500)]);
         assert_eq!(read(ObjectKind::Group, "Priority", "5s"), None, "it is no time");
-        assert_eq!(read_number("24h", None), None);
+        assert_eq!(parse_number("24h", None), None);
     }
 }

@@ -5,13 +5,13 @@ fn property(kind: ObjectKind, name: &str) -> &'static Property {
 }
 
 #[test]
-fn names_are_found_in_any_case() {
+fn lookup_ignores_case() {
     assert_eq!(find(table(ObjectKind::Cluster), "samesubnetDELAY").unwrap().name, "SameSubnetDelay");
     assert_eq!(find(table(ObjectKind::Cluster), "NoSuchProperty"), None);
 }
 
 #[test]
-fn a_refusal_names_the_property_the_value_and_the_range() {
+fn range_error_names_property_value_and_range() {
     let delay = property(ObjectKind::Cluster, "SameSubnetDelay");
     for good in [50, 250, 1000, 2000] {
         assert_eq!(check(delay, &Value::Dword(good)), Ok(()));
@@ -32,7 +32,7 @@ fn a_refusal_names_the_property_the_value_and_the_range() {
 }
 
 #[test]
-fn a_wrong_syntax_and_a_read_only_property_are_refused() {
+fn wrong_type_and_read_only_are_refused() {
     let delay = property(ObjectKind::Cluster, "SameSubnetDelay");
     let refusal = check(delay, &Value::Sz("250".to_owned())).unwrap_err();
     assert_eq!(refusal.code, Win32Code::ERROR_CLUSTER_PROPERTY_DATA_TYPE_MISMATCH);
@@ -43,7 +43,7 @@ fn a_wrong_syntax_and_a_read_only_property_are_refused() {
 }
 
 #[test]
-fn texts_that_the_encoding_has_no_place_for_are_refused() {
+fn unencodable_strings_are_refused() {
     let description = property(ObjectKind::Group, "Description");
     assert_eq!(check(description, &Value::Sz("a\0b".to_owned())).unwrap_err().code.number(), 5917);
     let classes = property(ObjectKind::Group, "AntiAffinityClassNames");
@@ -52,7 +52,7 @@ fn texts_that_the_encoding_has_no_place_for_are_refused() {
 }
 
 #[test]
-fn defaults_are_those_of_the_reference() {
+fn defaults_match_the_reference() {
     let number = |kind, name| default_value(property(kind, name));
     assert_eq!(number(ObjectKind::Group, "FailoverPeriod"), Value::Dword(6));
     assert_eq!(number(ObjectKind::Group, "FailoverThreshold"), Value::Dword(u32::MAX));
@@ -66,7 +66,7 @@ fn defaults_are_those_of_the_reference() {
 }
 
 #[test]
-fn the_documentation_has_a_line_per_property() {
+fn markdown_has_one_row_per_property() {
     for kind in ObjectKind::ALL {
         let text = markdown(table(kind));
         assert_eq!(text.lines().count(), table(kind).len() + 2);

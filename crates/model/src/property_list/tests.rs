@@ -10,7 +10,7 @@ fn listed(name: &str, values: Vec<PropertyValue>) -> ListedProperty {
 
 /// Bytes written by hand from the layout of PROPERTY_LIST in MS-CMRP.
 #[test]
-fn the_layout_is_that_of_the_original() {
+fn layout_matches_ms_cmrp() {
     let list = [
         listed("Ab", vec![PropertyValue::Dword(0x0102_0304)]),
         listed("P", vec![PropertyValue::ExpandSz("%x%".to_owned()), PropertyValue::ExpandedSz("y".to_owned())]),
@@ -37,7 +37,7 @@ fn the_layout_is_that_of_the_original() {
 }
 
 #[test]
-fn padding_and_what_follows_the_list_are_ignored() {
+fn padding_and_trailing_bytes_are_ignored() {
     let list = [listed("Ab", vec![PropertyValue::Word(7)])];
     let mut bytes = encode_property_list(&list).to_vec();
     assert_eq!(bytes[18..20], [0, 0], "the padding of the name");
@@ -47,7 +47,7 @@ fn padding_and_what_follows_the_list_are_ignored() {
 }
 
 #[test]
-fn a_value_without_data_asks_for_the_default() {
+fn value_without_data_requests_the_default() {
     let list =
         [listed("Priority", vec![PropertyValue::Empty(2)]), listed("Data", vec![PropertyValue::Binary(Bytes::new())])];
     let read = decode_property_list(&encode_property_list(&list)).unwrap();
@@ -57,7 +57,7 @@ fn a_value_without_data_asks_for_the_default() {
 }
 
 #[test]
-fn an_empty_list_of_texts_has_one_nul_or_two() {
+fn empty_multi_sz_has_one_or_two_nuls() {
     let list = [listed("M", vec![PropertyValue::MultiSz(vec![])])];
     let bytes = encode_property_list(&list).to_vec();
     assert_eq!(bytes[16..28], [5, 0, 1, 0, 4, 0, 0, 0, 0, 0, 0, 0]);
@@ -100,7 +100,7 @@ fn malformed_lists_are_refused() {
 
 /// A resource type may give a property values that only it knows.
 #[test]
-fn values_of_unknown_syntaxes_are_passed_over_where_nobody_reads_them() {
+fn raw_properties_skip_unknown_syntaxes() {
     let known = encode_property_list(&[listed("B", vec![PropertyValue::Dword(7)])]);
     let mut bytes = encode_property_list(&[listed("A", vec![PropertyValue::Word(1)])]).to_vec();
     bytes[0] = 2;
@@ -118,30 +118,30 @@ fn values_of_unknown_syntaxes_are_passed_over_where_nobody_reads_them() {
 }
 
 #[test]
-fn a_walk_ends_at_the_first_flaw_and_says_which() {
+fn raw_properties_stop_at_the_first_error() {
     let good = encode_property_list(&vec![listed("A", vec![PropertyValue::Word(1)]); 2]).to_vec();
-    let flaws = |bytes: &[u8]| -> Vec<Flaw> {
-        RawProperties::new(bytes).unwrap().filter_map(|property| property.err().map(|error| error.flaw)).collect()
+    let error_kinds = |bytes: &[u8]| -> Vec<ListErrorKind> {
+        RawProperties::new(bytes).unwrap().filter_map(|property| property.err().map(|error| error.kind)).collect()
     };
-    assert_eq!(flaws(&good), []);
-    assert_eq!(flaws(&good[..good.len() - 1]), [Flaw::CutShort]);
+    assert_eq!(error_kinds(&good), []);
+    assert_eq!(error_kinds(&good[..good.len() - 1]), [ListErrorKind::Truncated]);
     let mut nameless = good.clone();
     nameless[4] = 2;
-    assert_eq!(flaws(&nameless), [Flaw::NoName]);
+    assert_eq!(error_kinds(&nameless), [ListErrorKind::MissingName]);
     // What stands in place of the first end mark begins the next property.
-    let mut endless = good.clone();
-    endless.drain(28..32);
-    assert_eq!(flaws(&endless), [Flaw::Other]);
+    let mut unterminated = good.clone();
+    unterminated.drain(28..32);
+    assert_eq!(error_kinds(&unterminated), [ListErrorKind::Other]);
 }
 
 #[test]
-fn values_are_read_up_to_their_end_mark() {
+fn raw_values_stop_at_the_end_mark() {
     let list = encode_property_list(&vec![listed("A", vec![PropertyValue::Word(1), PropertyValue::Sz("x".into())]); 2]);
     let (values, length) = raw_values(&list[16..]).unwrap();
     let read: Vec<_> = values.iter().map(|value| value.read().unwrap()).collect();
     assert_eq!(read, [PropertyValue::Word(1), PropertyValue::Sz("x".into())]);
     assert_eq!(list[16 + length..20 + length], NAME.to_le_bytes());
-    assert_eq!(raw_values(&list[16..16 + length - 1]).unwrap_err().flaw, Flaw::CutShort);
+    assert_eq!(raw_values(&list[16..16 + length - 1]).unwrap_err().kind, ListErrorKind::Truncated);
 }
 
 fn any_value() -> impl Strategy<Value = PropertyValue> {
@@ -170,24 +170,24 @@ fn any_list() -> impl Strategy<Value = Vec<ListedProperty>> {
 
 proptest! {
     #[test]
-    fn reads_what_it_writes(list in any_list()) {
+    fn list_round_trips(list in any_list()) {
         let bytes = encode_property_list(&list);
         prop_assert_eq!(bytes.len() % 4, 0);
         prop_assert_eq!(decode_property_list(&bytes), Ok(list));
     }
 
     #[test]
-    fn a_value_is_its_data_in_its_format(value in any_value()) {
-        prop_assert_eq!(PropertyValue::of_data(value.format_number(), &value.data()), Ok(value));
+    fn value_round_trips(value in any_value()) {
+        prop_assert_eq!(PropertyValue::from_data(value.format_number(), &value.data()), Ok(value));
     }
 
     #[test]
-    fn any_bytes_are_read_or_refused(bytes in vec(any::<u8>(), 0..200)) {
+    fn arbitrary_bytes_do_not_panic(bytes in vec(any::<u8>(), 0..200)) {
         let _ = decode_property_list(&bytes);
     }
 
     #[test]
-    fn a_changed_list_is_read_or_refused(list in any_list(), changes in vec((any::<prop::sample::Index>(), any::<u8>()), 1..4)) {
+    fn corrupt_list_is_decoded_or_refused(list in any_list(), changes in vec((any::<prop::sample::Index>(), any::<u8>()), 1..4)) {
         let mut bytes = encode_property_list(&list).to_vec();
         for (at, byte) in changes {
             let at = at.index(bytes.len());
@@ -200,7 +200,7 @@ proptest! {
 }
 
 #[test]
-fn every_property_of_every_table_goes_through() {
+fn every_default_value_round_trips() {
     for property in ObjectKind::ALL.into_iter().flat_map(table) {
         let value = default_value(property);
         let listed = ListedProperty::new(property.name, &value, property.syntax);

@@ -127,13 +127,13 @@ pub struct AccessList {
 }
 
 /// What an entry's mask allows or denies. Generic rights stand for those that they mean here.
-fn rights_of(mask: u32) -> Rights {
+fn rights_from_mask(mask: u32) -> Rights {
     const GENERIC_READ: u32 = 0x8000_0000;
     const GENERIC_WRITE: u32 = 0x4000_0000;
     const GENERIC_ALL: u32 = 0x1000_0000;
     let generic = [(GENERIC_READ, Rights::READ), (GENERIC_WRITE, Rights::CHANGE), (GENERIC_ALL, Rights::ALL)];
-    let meant = generic.into_iter().filter(|(bit, _)| mask & bit != 0);
-    meant.fold(Rights::from_bits(mask), |rights, (_, meant)| rights | meant)
+    let mapped = generic.into_iter().filter(|(bit, _)| mask & bit != 0);
+    mapped.fold(Rights::from_bits(mask), |rights, (_, mapped)| rights | mapped)
 }
 
 impl AccessList {
@@ -150,9 +150,9 @@ impl AccessList {
     }
 
     /// What who is all of `who` may do: what any entry allows, without what any denies.
-    pub fn rights(&self, who: &[Sid]) -> Rights {
+    pub fn rights(&self, sids: &[Sid]) -> Rights {
         let of = |kind: Kind| {
-            let entries = self.entries.iter().filter(|entry| entry.kind == kind && who.contains(&entry.sid));
+            let entries = self.entries.iter().filter(|entry| entry.kind == kind && sids.contains(&entry.sid));
             entries.fold(Rights::NONE, |rights, entry| rights | entry.rights)
         };
         of(Kind::Allow) - of(Kind::Deny)
@@ -190,11 +190,11 @@ impl fmt::Display for AccessList {
 }
 
 /// An entry as it stands in a list.
-struct Raw<'a> {
+struct RawEntry<'a> {
     bytes: &'a [u8],
 }
 
-impl Raw<'_> {
+impl RawEntry<'_> {
     /// Nothing for an entry of another type, and for one that is only there to be inherited.
     fn entry(&self) -> Option<(Entry, u32)> {
         const INHERIT_ONLY: u8 = 8;
@@ -209,7 +209,7 @@ impl Raw<'_> {
         }
         let (mask, sid) = body.split_first_chunk::<4>()?;
         let mask = u32::from_le_bytes(*mask);
-        Some((Entry { kind, sid: Sid::read(sid)?, rights: rights_of(mask) }, mask))
+        Some((Entry { kind, sid: Sid::read(sid)?, rights: rights_from_mask(mask) }, mask))
     }
 }
 
@@ -259,31 +259,31 @@ impl Descriptor {
             let size = (ACE_HEADER + 4 + sid.len()) as u16;
             [&[kind as u8, 0][..], &size.to_le_bytes(), &mask.to_le_bytes(), &sid].concat()
         });
-        let list = list(entries.chain(others).collect()).filter(|_| count <= ENTRIES_MAX);
+        let acl = encode_acl(entries.chain(others).collect()).filter(|_| count <= ENTRIES_MAX);
         let full = || {
             let message = format!("The cluster's access list has no room for another entry: it takes {ENTRIES_MAX}");
             Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate access list")
         };
-        descriptor.dacl = Some(list.ok_or_else(full)?);
+        descriptor.dacl = Some(acl.ok_or_else(full)?);
         descriptor.control |= control::DACL_PRESENT;
         Ok(Some(descriptor))
     }
 
-    fn raw_entries(&self) -> impl Iterator<Item = Raw<'_>> {
+    fn raw_entries(&self) -> impl Iterator<Item = RawEntry<'_>> {
         let dacl = self.dacl.as_deref().unwrap_or_default();
         let count = dacl.get(4..6).map_or(0, |count| u16::from_le_bytes([count[0], count[1]]));
         let mut rest = dacl.get(ACL_HEADER..).unwrap_or_default();
         (0..count).map_while(move |_| {
             let size = usize::from(u16::from_le_bytes([*rest.get(2)?, *rest.get(3)?]));
-            let (bytes, behind) = rest.split_at_checked(size)?;
-            rest = behind;
-            Some(Raw { bytes })
+            let (bytes, tail) = rest.split_at_checked(size)?;
+            rest = tail;
+            Some(RawEntry { bytes })
         })
     }
 }
 
 /// An ACL of these entries; nothing when they are longer than one can be.
-fn list(entries: Vec<Vec<u8>>) -> Option<Bytes> {
+fn encode_acl(entries: Vec<Vec<u8>>) -> Option<Bytes> {
     const ACL_REVISION: u8 = 2;
     let length = ACL_HEADER + entries.iter().map(Vec::len).sum::<usize>();
     let mut bytes = vec![ACL_REVISION, 0];

@@ -9,7 +9,7 @@ use std::str::FromStr;
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Sid {
     authority: u64,
-    below: Vec<u32>,
+    sub_authorities: Vec<u32>,
 }
 
 /// What a SID means on Linux.
@@ -34,7 +34,7 @@ pub enum Account {
 /// The bytes before the numbers.
 const HEADER: usize = 8;
 const REVISION: u8 = 1;
-pub(super) const BELOW_MAX: usize = 15;
+pub(super) const SUB_AUTHORITIES_MAX: usize = 15;
 
 const WORLD: u64 = 1;
 const NT: u64 = 5;
@@ -51,7 +51,7 @@ impl Account {
     }
 
     pub fn sid(self) -> Sid {
-        let (authority, below) = match self {
+        let (authority, sub_authorities) = match self {
             Account::User(uid) => (UNIX, vec![UNIX_USER, uid]),
             Account::Group(gid) => (UNIX, vec![UNIX_GROUP, gid]),
             Account::Key([a, b, c, d]) => (UNIX, vec![UNIX_KEY, a, b, c, d]),
@@ -60,14 +60,14 @@ impl Account {
             Account::Anonymous => (NT, vec![7]),
             Account::Administrators => (NT, vec![32, 544]),
         };
-        Sid { authority, below }
+        Sid { authority, sub_authorities }
     }
 }
 
 impl Sid {
     /// `None`: an account of a domain, or another one that Linux has no like of.
     pub fn account(&self) -> Option<Account> {
-        match (self.authority, &*self.below) {
+        match (self.authority, &*self.sub_authorities) {
             (UNIX, [UNIX_USER, uid]) => Some(Account::User(*uid)),
             (UNIX, [UNIX_GROUP, gid]) => Some(Account::Group(*gid)),
             (UNIX, [UNIX_KEY, a, b, c, d]) => Some(Account::Key([*a, *b, *c, *d])),
@@ -83,19 +83,20 @@ impl Sid {
     pub fn read(bytes: &[u8]) -> Option<Sid> {
         let (header, rest) = bytes.split_first_chunk::<HEADER>()?;
         let count = usize::from(header[1]);
-        if header[0] != REVISION || count > BELOW_MAX {
+        if header[0] != REVISION || count > SUB_AUTHORITIES_MAX {
             return None;
         }
         let authority = header[2..].iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
-        let below = rest.get(..4 * count)?.chunks_exact(4);
-        let below = below.map(|bytes| u32::from_le_bytes([bytes[0], bytes[1], bytes[2], bytes[3]])).collect();
-        Some(Sid { authority, below })
+        let sub_authorities = rest.get(..4 * count)?.chunks_exact(4);
+        let sub_authorities =
+            sub_authorities.map(|bytes| u32::from_le_bytes([bytes[0], bytes[1], bytes[2], bytes[3]])).collect();
+        Some(Sid { authority, sub_authorities })
     }
 
     pub fn to_bytes(&self) -> Vec<u8> {
-        let mut bytes = vec![REVISION, self.below.len() as u8];
+        let mut bytes = vec![REVISION, self.sub_authorities.len() as u8];
         bytes.extend(&self.authority.to_be_bytes()[2..]);
-        bytes.extend(self.below.iter().flat_map(|number| number.to_le_bytes()));
+        bytes.extend(self.sub_authorities.iter().flat_map(|number| number.to_le_bytes()));
         bytes
     }
 }
@@ -107,7 +108,7 @@ impl fmt::Display for Sid {
             Ok(authority) => write!(f, "S-1-{authority}")?,
             Err(_) => write!(f, "S-1-0x{:012X}", self.authority)?,
         }
-        self.below.iter().try_for_each(|number| write!(f, "-{number}"))
+        self.sub_authorities.iter().try_for_each(|number| write!(f, "-{number}"))
     }
 }
 
@@ -136,11 +137,11 @@ impl FromStr for Sid {
             Some(_) => return Err(NotASid),
             None => number(authority)?,
         };
-        let below = parts.map(number).collect::<Result<Vec<u32>, NotASid>>()?;
-        if authority >> 48 != 0 || below.is_empty() || below.len() > BELOW_MAX {
+        let sub_authorities = parts.map(number).collect::<Result<Vec<u32>, NotASid>>()?;
+        if authority >> 48 != 0 || sub_authorities.is_empty() || sub_authorities.len() > SUB_AUTHORITIES_MAX {
             return Err(NotASid);
         }
-        Ok(Sid { authority, below })
+        Ok(Sid { authority, sub_authorities })
     }
 }
 
@@ -149,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn texts_and_bytes_are_those_of_the_original() {
+    fn text_and_binary_forms_match_windows() {
         let administrators: Sid = "S-1-5-32-544".parse().expect("a SID");
         assert_eq!(administrators.to_bytes(), [1, 2, 0, 0, 0, 0, 0, 5, 32, 0, 0, 0, 0x20, 2, 0, 0]);
         assert_eq!(administrators.account(), Some(Account::Administrators));
@@ -168,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn an_account_is_what_its_sid_says() {
+    fn account_round_trips_through_its_sid() {
         for account in [
             Account::User(0),
             Account::Group(u32::MAX),
@@ -185,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_cut_is_no_sid() {
+    fn truncated_sid_is_rejected() {
         let bytes = Account::Group(7).sid().to_bytes();
         for length in 0..bytes.len() {
             assert_eq!(Sid::read(&bytes[..length]), None, "{length}");

@@ -57,24 +57,24 @@ pub(crate) struct History {
 pub(crate) struct Revert {
     /// The number that `quorate history` shows, or `last`
     #[arg(value_name = "CHANGE", value_parser = parse_change)]
-    pub(crate) change: WhichChange,
+    pub(crate) change: ChangeSelector,
     /// Show what would change and whether the cluster would accept it, and change nothing
     #[arg(long)]
     pub(crate) dry_run: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum WhichChange {
+pub(crate) enum ChangeSelector {
     Last,
     Number(u64),
 }
 
-fn parse_change(text: &str) -> Result<WhichChange, String> {
+fn parse_change(text: &str) -> Result<ChangeSelector, String> {
     if text.eq_ignore_ascii_case("last") {
-        return Ok(WhichChange::Last);
+        return Ok(ChangeSelector::Last);
     }
     let number = text.trim_start_matches('#').parse().ok().filter(|number| *number > 0);
-    number.map(WhichChange::Number).ok_or_else(|| "it is the number of a change, or `last`".to_owned())
+    number.map(ChangeSelector::Number).ok_or_else(|| "it is the number of a change, or `last`".to_owned())
 }
 
 #[cfg(test)]
@@ -82,9 +82,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_change_is_named_by_its_number_or_as_the_last() {
-        assert_eq!(parse_change("Last"), Ok(WhichChange::Last));
-        assert_eq!(parse_change("#12"), Ok(WhichChange::Number(12)));
+    fn parse_change_accepts_a_number_or_last() {
+        assert_eq!(parse_change("Last"), Ok(ChangeSelector::Last));
+        assert_eq!(parse_change("#12"), Ok(ChangeSelector::Number(12)));
         assert!(parse_change("0").is_err() && parse_change("-1").is_err() && parse_change("Web").is_err());
     }
 }

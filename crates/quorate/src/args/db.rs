@@ -1,6 +1,6 @@
 //! `quorate db`.
 
-use super::set::ValueType;
+use super::properties::ValueType;
 use clap::Subcommand;
 use std::path::PathBuf;
 

@@ -1,32 +1,16 @@
 //! What can be typed. One file per noun; the help texts here are the man pages.
 
 pub(crate) mod access;
-pub(crate) mod affinity;
-pub(crate) mod alert;
-pub(crate) mod check;
-pub(crate) mod cluster;
 pub(crate) mod configuration;
 pub(crate) mod db;
 pub(crate) mod dev;
-pub(crate) mod disk;
-pub(crate) mod dns;
-pub(crate) mod drbd;
-pub(crate) mod events;
-pub(crate) mod explain;
-pub(crate) mod fault_domain;
-pub(crate) mod group;
-pub(crate) mod group_set;
-pub(crate) mod health;
-pub(crate) mod network;
-pub(crate) mod node;
+pub(crate) mod monitoring;
 pub(crate) mod plan;
+pub(crate) mod properties;
 pub(crate) mod property_help;
-pub(crate) mod quorum;
-pub(crate) mod resource;
-pub(crate) mod resource_type;
-pub(crate) mod role;
-pub(crate) mod set;
-pub(crate) mod volume;
+pub(crate) mod storage;
+pub(crate) mod topology;
+pub(crate) mod workloads;
 
 use clap::builder::styling::{AnsiColor, Styles};
 use clap::{Args, Parser, Subcommand, ValueEnum};
@@ -116,7 +100,7 @@ pub(crate) struct Global {
     pub(crate) only_at: Option<u64>,
     /// Where a plan goes that is not to be printed.
     #[arg(skip)]
-    pub(crate) keep_plan: Option<crate::commands::Kept>,
+    pub(crate) keep_plan: Option<crate::commands::PlanSlot>,
 }
 
 impl Global {
@@ -137,43 +121,43 @@ pub(crate) enum Format {
 pub(crate) enum Command {
     /// The cluster itself: create, state, name, properties, leader
     #[command(subcommand)]
-    Cluster(cluster::ClusterCommand),
+    Cluster(topology::cluster::ClusterCommand),
     /// Nodes: list, add, drain, resume, evict, reset
     #[command(subcommand)]
-    Node(node::NodeCommand),
+    Node(topology::node::NodeCommand),
     /// Groups: the unit that has an owner and fails over
     #[command(subcommand)]
-    Group(group::GroupCommand),
+    Group(workloads::group::GroupCommand),
     /// Group sets: groups that start before or after others
     #[command(subcommand)]
-    GroupSet(group_set::GroupSetCommand),
+    GroupSet(workloads::group_set::GroupSetCommand),
     /// Resources: what a group runs
     #[command(subcommand)]
-    Resource(resource::ResourceCommand),
+    Resource(workloads::resource::ResourceCommand),
     /// Resource types
     #[command(subcommand)]
-    ResourceType(resource_type::ResourceTypeCommand),
+    ResourceType(workloads::resource_type::ResourceTypeCommand),
     /// Roles: a group with all that it needs, in one command
     #[command(subcommand)]
-    Role(role::RoleCommand),
+    Role(workloads::role::RoleCommand),
     /// Affinity rules: which groups run together, and which apart
     #[command(subcommand)]
-    Affinity(affinity::AffinityCommand),
+    Affinity(workloads::affinity::AffinityCommand),
     /// Fault domains: the sites, racks and chassis of the nodes
     #[command(subcommand)]
-    FaultDomain(fault_domain::FaultDomainCommand),
+    FaultDomain(topology::fault_domain::FaultDomainCommand),
     /// Networks: the subnets of the nodes, and their interfaces
     #[command(subcommand)]
-    Network(network::NetworkCommand),
+    Network(topology::network::NetworkCommand),
     /// Disks that the nodes share
     #[command(subcommand)]
-    Disk(disk::DiskCommand),
+    Disk(storage::disk::DiskCommand),
     /// Shared volumes: disks that every node has at the same path
     #[command(subcommand)]
-    Volume(volume::VolumeCommand),
+    Volume(storage::volume::VolumeCommand),
     /// Disks that DRBD replicates: which copy counts
     #[command(subcommand)]
-    Drbd(drbd::DrbdCommand),
+    Drbd(storage::drbd::DrbdCommand),
     /// The cluster database: keys and values
     #[command(subcommand)]
     Db(db::DbCommand),
@@ -182,13 +166,13 @@ pub(crate) enum Command {
     Access(access::AccessCommand),
     /// Votes and witness; how to continue without a majority
     #[command(subcommand)]
-    Quorum(quorum::QuorumCommand),
+    Quorum(topology::quorum::QuorumCommand),
     /// Health faults: problems that monitors found
     #[command(subcommand)]
-    Health(health::HealthCommand),
+    Health(monitoring::health::HealthCommand),
     /// Alerts: who is told of which events, and how
     #[command(subcommand)]
-    Alert(alert::AlertCommand),
+    Alert(monitoring::alert::AlertCommand),
     /// Write the configuration as a file: groups with their resources and properties, rules, fault domains
     Export(configuration::Export),
     /// Change the cluster to match a file: completely, or not at all if a part is refused
@@ -200,12 +184,12 @@ pub(crate) enum Command {
     /// Undo a change of the configuration
     Revert(configuration::Revert),
     /// Show what happened, and why
-    Events(events::Events),
+    Events(monitoring::events::Events),
     /// Answer in one line, for a monitoring system such as Icinga or Zabbix
-    #[command(after_help = check::EXAMPLES)]
-    Check(check::Check),
+    #[command(after_help = monitoring::check::EXAMPLES)]
+    Check(monitoring::check::Check),
     /// Explain why something runs where it does, or does not run, and what helps
-    Explain(explain::Explain),
+    Explain(monitoring::explain::Explain),
     /// See what would happen if nodes failed, were drained or were stopped; `--plan` shows it for other commands
     #[command(subcommand)]
     Plan(plan::PlanCommand),

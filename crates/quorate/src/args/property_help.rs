@@ -1,7 +1,7 @@
 //! The property tables as help text, so that `set --help` is the reference.
 
 use crate::args::HELP_COLUMNS;
-use crate::value_text;
+use crate::input::property_value;
 use model::ObjectKind;
 use model::property::{self, Access, DefaultValue, Property, Range};
 use resource_types::{BUILT_IN_TYPES, BuiltInType};
@@ -11,32 +11,32 @@ use std::fmt::Write;
 const INDENT: usize = 6;
 
 /// The common properties of a kind of object.
-pub(crate) fn of(kind: ObjectKind) -> String {
+pub(crate) fn common(kind: ObjectKind) -> String {
     let mut text = String::from("Properties:\n");
-    list(&mut text, property::table(kind));
+    append_properties(&mut text, property::table(kind));
     text
 }
 
 /// The common properties of resources, and the private ones of each built-in type.
-pub(crate) fn of_resource() -> String {
-    let mut text = of(ObjectKind::Resource);
+pub(crate) fn for_resource() -> String {
+    let mut text = common(ObjectKind::Resource);
     for built_in in BUILT_IN_TYPES.iter().filter(|built_in| built_in.properties().next().is_some()) {
         let _ = write!(text, "\nPrivate properties of the type {}:\n", built_in.name);
-        list(&mut text, built_in.properties());
+        append_properties(&mut text, built_in.properties());
     }
     text
 }
 
 /// Those that the command with this noun sets, with the private ones of every built-in type.
-pub(crate) fn names(noun: &str) -> &'static [&'static str] {
+pub(crate) fn writable_names(noun: &str) -> &'static [&'static str] {
     let Some((_, kind)) = NOUNS.iter().find(|(known, _)| *known == noun) else { return &[] };
     let private = BUILT_IN_TYPES.iter().filter(|_| *kind == ObjectKind::Resource).flat_map(BuiltInType::properties);
     let rows = property::table(*kind).iter().chain(private).filter(|row| row.access == Access::ReadWrite);
-    let mut names: Vec<&'static str> = rows.map(|row| row.name).collect();
-    names.sort_unstable();
-    names.dedup();
+    let mut writable_names: Vec<&'static str> = rows.map(|row| row.name).collect();
+    writable_names.sort_unstable();
+    writable_names.dedup();
     // Once in a run of the program.
-    names.leak()
+    writable_names.leak()
 }
 
 /// The word after `quorate` for a kind of object.
@@ -57,11 +57,11 @@ const NOUNS: &[(&str, ObjectKind)] = &[
     ("network interface", ObjectKind::NetworkInterface),
 ];
 
-fn list<'a>(text: &mut String, table: impl IntoIterator<Item = &'a Property>) {
+fn append_properties<'a>(text: &mut String, table: impl IntoIterator<Item = &'a Property>) {
     for property in table.into_iter().filter(|property| property.access == Access::ReadWrite) {
-        let title = wrap(&format!("{} ({})", property.name, facts(property)), HELP_COLUMNS - INDENT);
-        let meaning = wrap(property.meaning, HELP_COLUMNS - INDENT);
-        for (number, line) in title.iter().chain(&meaning).enumerate() {
+        let title = wrap(&format!("{} ({})", property.name, summary(property)), HELP_COLUMNS - INDENT);
+        let description = wrap(property.meaning, HELP_COLUMNS - INDENT);
+        for (number, line) in title.iter().chain(&description).enumerate() {
             let indent = if number == 0 { 2 } else { INDENT };
             let _ = writeln!(text, "{:indent$}{line}", "");
         }
@@ -71,21 +71,21 @@ fn list<'a>(text: &mut String, table: impl IntoIterator<Item = &'a Property>) {
 }
 
 /// `DWORD, 0 to 600 s, default 60`.
-fn facts(property: &Property) -> String {
-    let mut facts = property.syntax.name().to_owned();
+fn summary(property: &Property) -> String {
+    let mut summary = property.syntax.name().to_owned();
     if property.range != Range::Any {
-        let _ = write!(facts, ", {}", property.range);
+        let _ = write!(summary, ", {}", property.range);
     }
     if !property.unit.is_empty() {
-        let _ = write!(facts, " {}", property.unit);
+        let _ = write!(summary, " {}", property.unit);
     }
     if property.default != DefaultValue::Empty {
-        let _ = write!(facts, ", default {}", value_text::show(&property::default_value(property)));
+        let _ = write!(summary, ", default {}", property_value::display(&property::default_value(property)));
     }
     if property.required {
-        facts.push_str(", required");
+        summary.push_str(", required");
     }
-    facts
+    summary
 }
 
 /// Breaks a text at blanks.

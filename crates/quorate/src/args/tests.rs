@@ -5,12 +5,12 @@ use std::fmt::Write;
 use std::path::Path;
 
 #[test]
-fn the_definition_holds_together() {
+fn clap_definition_is_consistent() {
     Cli::command().debug_assert();
 }
 
 #[test]
-fn a_time_has_a_unit_or_is_in_seconds() {
+fn duration_defaults_to_seconds() {
     assert_eq!(parse_duration("500ms"), Ok(Duration::from_millis(500)));
     assert_eq!(parse_duration("7"), Ok(Duration::from_secs(7)));
     assert_eq!(parse_duration("2m"), Ok(Duration::from_secs(120)));
@@ -20,9 +20,11 @@ fn a_time_has_a_unit_or_is_in_seconds() {
 }
 
 #[test]
-fn a_property_may_have_any_value_after_the_first_equals_sign() {
+fn assignment_splits_at_the_first_equals_sign() {
     let cli = Cli::try_parse_from(["quorate", "group", "set", "My Web", "--private", "Url=http://h/?a=b"]).unwrap();
-    let Command::Group(group::GroupCommand::Set { group, set }) = cli.command else { panic!("not group set") };
+    let Command::Group(workloads::group::GroupCommand::Set { group, set }) = cli.command else {
+        panic!("not group set")
+    };
     assert_eq!(group, "My Web");
     assert!(set.private);
     assert_eq!(set.assignments[0].name, "Url");
@@ -30,7 +32,7 @@ fn a_property_may_have_any_value_after_the_first_equals_sign() {
 }
 
 #[test]
-fn global_options_stand_anywhere() {
+fn global_options_are_accepted_anywhere() {
     for line in [["quorate", "-o", "json", "node", "list"], ["quorate", "node", "list", "-o", "json"]] {
         assert_eq!(Cli::try_parse_from(line).unwrap().global.format(), Format::Json);
     }
@@ -69,7 +71,7 @@ fn recorded_next_commands() -> Vec<String> {
 }
 
 #[test]
-fn every_command_that_a_refusal_names_can_be_typed() {
+fn commands_suggested_by_refusals_parse() {
     let commands = recorded_next_commands();
     assert!(commands.len() > 100, "{} commands", commands.len());
     for command in commands {
@@ -80,11 +82,11 @@ fn every_command_that_a_refusal_names_can_be_typed() {
     }
 }
 
-fn pages_below(folder: &Path, pages: &mut Vec<PathBuf>) {
+fn collect_pages(folder: &Path, pages: &mut Vec<PathBuf>) {
     for entry in std::fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
-            pages_below(&path, pages);
+            collect_pages(&path, pages);
         } else if path.extension().is_some_and(|extension| extension == "md") {
             pages.push(path);
         }
@@ -93,7 +95,7 @@ fn pages_below(folder: &Path, pages: &mut Vec<PathBuf>) {
 
 /// The commands of a page, and which of them are only named: those between backticks may lack what a command needs. The others are lines of
 /// code, also behind a machine's name (`n1# `).
-fn commands_of(page: &str) -> Vec<(&str, bool)> {
+fn commands_in_page(page: &str) -> Vec<(&str, bool)> {
     let mut commands = Vec::new();
     for line in page.lines() {
         let code = line.trim_start();
@@ -111,44 +113,44 @@ fn commands_of(page: &str) -> Vec<(&str, bool)> {
 }
 
 #[test]
-fn every_command_of_the_manual_can_be_typed() {
+fn commands_in_the_manual_parse() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let mut pages =
         ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"].map(|page| root.join(page)).to_vec();
-    pages_below(&root.join("docs"), &mut pages);
+    collect_pages(&root.join("docs"), &mut pages);
     // Made of tables, which name commands without all that they need.
-    pages.retain(|page| !["commands.md", "properties.md"].iter().any(|made| page.ends_with(made)));
-    let (mut count, mut wrong) = (0, Vec::new());
+    pages.retain(|page| !["commands.md", "properties.md"].iter().any(|generated| page.ends_with(generated)));
+    let (mut count, mut errors) = (0, Vec::new());
     for page in pages {
         let text = std::fs::read_to_string(&page).unwrap().replace("\\\n", " ");
-        for (command, is_named) in commands_of(&text) {
+        for (command, is_inline) in commands_in_page(&text) {
             count += 1;
             // What follows is the shell's.
             let end = command.find(" >").or_else(|| command.find(" | ")).unwrap_or(command.len());
             let words = shell_words(&command[..end]);
             let Err(error) = Cli::try_parse_from(words) else { continue };
-            let is_known = match error.kind() {
+            let is_acceptable = match error.kind() {
                 ErrorKind::DisplayHelp | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => true,
-                kind => is_named && kind == ErrorKind::MissingRequiredArgument,
+                kind => is_inline && kind == ErrorKind::MissingRequiredArgument,
             };
-            if !is_known {
-                wrong.push(format!("{}: {command}\n{error}", page.display()));
+            if !is_acceptable {
+                errors.push(format!("{}: {command}\n{error}", page.display()));
             }
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
     assert!(count > 200, "{count} commands");
 }
 
 /// A row for each command: what is typed, and what it does.
-fn list_commands(command: &clap::Command, typed: &str, page: &mut String) {
-    let mut below =
+fn list_commands(command: &clap::Command, prefix: &str, page: &mut String) {
+    let mut subcommands =
         command.get_subcommands().filter(|next| !next.is_hide_set() && next.get_name() != "help").peekable();
-    if below.peek().is_some() {
-        below.for_each(|next| list_commands(next, &format!("{typed} {}", next.get_name()), page));
+    if subcommands.peek().is_some() {
+        subcommands.for_each(|next| list_commands(next, &format!("{prefix} {}", next.get_name()), page));
         return;
     }
-    let mut usage = typed.to_owned();
+    let mut usage = prefix.to_owned();
     for word in command.get_positionals().filter(|word| !word.is_hide_set()) {
         let name = word.get_value_names().map_or_else(|| word.get_id().to_string(), |names| names.join(" "));
         let several = if matches!(word.get_action(), ArgAction::Append) { "..." } else { "" };
@@ -161,7 +163,7 @@ fn list_commands(command: &clap::Command, typed: &str, page: &mut String) {
 
 /// docs/commands.md is made of the definition here: `UPDATE_DOCS=1` writes it.
 #[test]
-fn the_page_of_commands_has_every_command() {
+fn command_reference_is_up_to_date() {
     let program = Cli::command();
     let mut page = String::from(
         "# Commands\n\nMade from `crates/quorate/src/args/`; change those, then run `./fix`. `--help` shows the options of each command, and examples;\n\

@@ -2,7 +2,7 @@
 
 use super::Session;
 use crate::args::access::{AccessCommand as Arguments, AccountName};
-use crate::failure::Failure;
+use crate::exit_status::Failure;
 use crate::render;
 use crate::view::{AccessEntryView, AccessTokenView};
 use client::{AccessChange, Reply, Rights};
@@ -14,7 +14,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let entries = list.iter().flat_map(|list| list.entries());
             let names = session.client.account_names().await?;
             let views: Vec<AccessEntryView> = entries.map(|entry| AccessEntryView::new(entry, &names)).collect();
-            session.output.answer(&views, |page| render::access_list(page, &views));
+            session.output.print_result(&views, |page| render::access_list(page, &views));
             Ok(())
         }
         Arguments::Grant { account, rights } => {
@@ -23,11 +23,11 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
                 .await
         }
         Arguments::Token { name, rights, certificate } => {
-            let unreadable = |error| Failure::file("The certificate cannot be read", &error);
+            let unreadable = |error| Failure::io("The certificate cannot be read", &error);
             let certificate = certificate.map(std::fs::read).transpose().map_err(unreadable)?;
             let token = session.client.create_access_token(&name, rights.rights(), certificate.as_deref()).await?;
             let view = AccessTokenView { account: token.account, sid: token.sid.to_string(), file: token.file };
-            session.output.answer(&view, |_| view.file.clone());
+            session.output.print_result(&view, |_| view.file.clone());
             Ok(())
         }
         Arguments::Block { account } => {
@@ -48,6 +48,6 @@ async fn set(
     let sid = session.client.account(&account).await?;
     let name = session.client.account_names().await?.of(&sid);
     session.client.set_account_access(&sid, change).await?;
-    session.done(Reply::Done, sentence(&name));
+    session.report_done(Reply::Done, sentence(&name));
     Ok(())
 }

@@ -2,9 +2,9 @@
 
 use super::{Session, db_batch};
 use crate::args::db::DbCommand as Arguments;
-use crate::failure::Failure;
+use crate::exit_status::Failure;
+use crate::input::property_value;
 use crate::render;
-use crate::value_text;
 use crate::view::{KeyView, TreeView, ValueView};
 use client::BatchStep;
 use model::Value;
@@ -15,47 +15,49 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         Arguments::Get { path, name: Some(name) } => {
             let value = session.client.value(&path, &name).await?;
             let view = ValueView::new(name, &value);
-            session.output.answer(&view, |_| render::value_page(&view));
+            session.output.print_result(&view, |_| render::value_page(&view));
             Ok(())
         }
         Arguments::Get { path, name: None } | Arguments::List { path } => {
             let view = key_view(session.client.key(&path).await?);
-            session.output.answer(&view, |page| render::key_page(page, &view));
+            session.output.print_result(&view, |page| render::key_page(page, &view));
             Ok(())
         }
         Arguments::Set { path, name, value, value_type } => {
             let (Some(name), Some(value)) = (name, value) else {
-                return session.change(client.create_key(&path), format!("The key {} exists", shown(&path))).await;
+                return session
+                    .apply_change(client.create_key(&path), format!("The key {} exists", display_path(&path)))
+                    .await;
             };
-            let value = value_text::parse(&name, value_type.syntax(), &[&value])?;
-            let sentence = format!("Set {name} of {}", shown(&path));
-            session.change(client.batch("", with_key(path, name, value)), sentence).await
+            let value = property_value::parse(&name, value_type.syntax(), &[&value])?;
+            let sentence = format!("Set {name} of {}", display_path(&path));
+            session.apply_change(client.batch("", set_value_steps(path, name, value)), sentence).await
         }
         Arguments::Delete { path, name: Some(name), .. } => {
-            let sentence = format!("{name} of {} is deleted", shown(&path));
-            session.change(client.delete_value(&path, &name), sentence).await
+            let sentence = format!("{name} of {} is deleted", display_path(&path));
+            session.apply_change(client.delete_value(&path, &name), sentence).await
         }
         Arguments::Delete { path, name: None, tree } => {
-            let sentence = format!("The key {} is deleted", shown(&path));
-            session.change(client.delete_key(&path, tree), sentence).await
+            let sentence = format!("The key {} is deleted", display_path(&path));
+            session.apply_change(client.delete_key(&path, tree), sentence).await
         }
         Arguments::Tree { path, depth } => {
             let name = if path.is_empty() { "Cluster".to_owned() } else { path.clone() };
             let depth = u32::try_from(depth).unwrap_or(u32::MAX);
             let view = tree(name, session.client.key_tree(&path, depth).await?);
-            session.output.answer(&view, |page| render::tree_page(page, &view));
+            session.output.print_result(&view, |page| render::tree_page(page, &view));
             Ok(())
         }
         Arguments::Batch { file, root } => {
             let steps = db_batch::read(&file)?;
             let sentence = format!("{} steps are done", steps.len());
-            session.change(client.batch(&root, steps), sentence).await
+            session.apply_change(client.batch(&root, steps), sentence).await
         }
     }
 }
 
 /// The value in one step with the keys that are missing above it.
-fn with_key(path: String, name: String, value: Value) -> Vec<BatchStep> {
+fn set_value_steps(path: String, name: String, value: Value) -> Vec<BatchStep> {
     let set = BatchStep::SetValue { name, value };
     if path.is_empty() { vec![set] } else { vec![BatchStep::CreateKey { path }, set] }
 }
@@ -72,10 +74,10 @@ fn key_view(key: client::Key) -> KeyView {
 
 /// The keys come each before those below it; a level of the tree is a part of the path more.
 fn tree(name: String, keys: Vec<client::Key>) -> TreeView {
-    let top = keys.first().map_or(0, |key| level(&key.path));
+    let root_depth = keys.first().map_or(0, |key| path_depth(&key.path));
     let mut open = vec![TreeView { name, values: Vec::new(), keys: Vec::new() }];
     for key in keys {
-        let depth = level(&key.path) - top;
+        let depth = path_depth(&key.path) - root_depth;
         close_below(&mut open, depth);
         let values = key.values.iter().map(|(name, value)| ValueView::new(name.clone(), value)).collect();
         if depth == 0 {
@@ -93,17 +95,17 @@ fn tree(name: String, keys: Vec<client::Key>) -> TreeView {
 fn close_below(open: &mut Vec<TreeView>, depth: usize) {
     while open.len() > depth.max(1) {
         let Some(done) = open.pop() else { return };
-        if let Some(above) = open.last_mut() {
-            above.keys.push(done);
+        if let Some(parent) = open.last_mut() {
+            parent.keys.push(done);
         }
     }
 }
 
-fn level(path: &str) -> usize {
+fn path_depth(path: &str) -> usize {
     path.split('\\').filter(|name| !name.is_empty()).count()
 }
 
-fn shown(path: &str) -> &str {
+fn display_path(path: &str) -> &str {
     if path.is_empty() { "the root" } else { path }
 }
 
@@ -112,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_in_order_are_a_tree() {
+    fn tree_is_built_from_keys_in_preorder() {
         let key = |path: &str| client::Key {
             path: path.to_owned(),
             keys: Vec::new(),

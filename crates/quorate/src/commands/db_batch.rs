@@ -1,7 +1,7 @@
 //! The file of `quorate db batch`: a JSON array of steps.
 
-use crate::failure::Failure;
-use crate::{text_file, value_text};
+use crate::exit_status::Failure;
+use crate::input::{property_value, text_file};
 use client::BatchStep;
 use model::{Value, Win32Code};
 use serde::Deserialize;
@@ -70,20 +70,20 @@ fn step(step: Step) -> Result<BatchStep, Failure> {
 
 /// Numbers and texts are read as on the command line; a list is an array, so that an item may hold a comma.
 fn value(named: &NamedValue) -> Result<Value, Failure> {
-    let wrong = |what: &str| {
+    let invalid = |what: &str| {
         let message = format!("The value of {} {what}", named.name);
         Failure::refused(Win32Code::ERROR_CLUSTER_PROPERTY_DATA_TYPE_MISMATCH, message)
     };
-    let syntax = value_text::syntax_of(&named.type_name)
-        .ok_or_else(|| wrong("has no type of the database: SZ, EXPAND_SZ, MULTI_SZ, DWORD, QWORD, BINARY"))?;
+    let syntax = property_value::syntax_of(&named.type_name)
+        .ok_or_else(|| invalid("has no type of the database: SZ, EXPAND_SZ, MULTI_SZ, DWORD, QWORD, BINARY"))?;
     match &named.value {
-        Json::String(text) => value_text::parse(&named.name, syntax, &[text]),
-        Json::Number(number) => value_text::parse(&named.name, syntax, &[&number.to_string()]),
+        Json::String(text) => property_value::parse(&named.name, syntax, &[text]),
+        Json::Number(number) => property_value::parse(&named.name, syntax, &[&number.to_string()]),
         Json::Array(items) if syntax == model::property::Syntax::MultiSz => {
             let texts: Option<Vec<String>> = items.iter().map(|item| item.as_str().map(str::to_owned)).collect();
-            Ok(Value::MultiSz(texts.ok_or_else(|| wrong("is a list with an item that is not text"))?))
+            Ok(Value::MultiSz(texts.ok_or_else(|| invalid("is a list with an item that is not text"))?))
         }
-        _ => Err(wrong("is neither text nor number nor a list of texts")),
+        _ => Err(invalid("is neither text nor number nor a list of texts")),
     }
 }
 
@@ -92,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_of_steps_is_read() {
+    fn parses_a_batch_file() {
         let steps = parse(
             r#"[{"key_exists": "A"}, {"create_key": "A\\B"}, {"value_not_exists": "v"},
                 {"set_value": {"name": "v", "type": "DWORD", "value": 7}},
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_step_is_refused() {
+    fn invalid_steps_are_refused() {
         for bad in ["", "{}", r#"[{"format_disk": "C"}]"#, r#"[{"set_value": {"name": "v", "type": "X", "value": 1}}]"#]
         {
             assert!(parse(bad).is_err(), "{bad}");

@@ -4,14 +4,14 @@
 //! the command once more, compares, and has it done only if nothing has happened since that look.
 
 use super::Session;
-use crate::args::cluster::ClusterCommand;
-use crate::args::node::NodeCommand;
 use crate::args::plan::PlanCommand;
-use crate::args::quorum::QuorumCommand;
-use crate::args::resource::ResourceCommand;
-use crate::args::resource_type::ResourceTypeCommand;
+use crate::args::topology::cluster::ClusterCommand;
+use crate::args::topology::node::NodeCommand;
+use crate::args::topology::quorum::QuorumCommand;
+use crate::args::workloads::resource::ResourceCommand;
+use crate::args::workloads::resource_type::ResourceTypeCommand;
 use crate::args::{Cli, Command, Global};
-use crate::failure::Failure;
+use crate::exit_status::Failure;
 use crate::output::Output;
 use crate::render;
 use crate::shell;
@@ -24,66 +24,66 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 /// A busy cluster has something happen between a plan and the change more than once.
-const TRIES: usize = 5;
+const ATTEMPTS_MAX: usize = 5;
 
 /// Where a plan goes that is not to be printed.
-pub(crate) type Kept = Rc<RefCell<Option<client::PlanView>>>;
+pub(crate) type PlanSlot = Rc<RefCell<Option<client::PlanView>>>;
 
 /// How a command sees the program and the cluster.
 pub(super) struct Planner<'a> {
-    asked: &'a Global,
-    page: &'a Output,
+    user_options: &'a Global,
+    user_output: &'a Output,
     global: Global,
     output: Output,
 }
 
 impl<'a> Planner<'a> {
-    pub(super) fn new(asked: &'a Global, page: &'a Output) -> Planner<'a> {
+    pub(super) fn new(user_options: &'a Global, user_output: &'a Output) -> Planner<'a> {
         // Everything has come to rest in what a plan shows.
-        let global = Global { no_wait: asked.no_wait || asked.plan, ..asked.clone() };
-        let output = if asked.plan { page.muted() } else { page.clone() };
-        Planner { asked, page, global, output }
+        let global = Global { no_wait: user_options.no_wait || user_options.plan, ..user_options.clone() };
+        let output = if user_options.plan { user_output.muted() } else { user_output.clone() };
+        Planner { user_options, user_output, global, output }
     }
 
     pub(super) fn prepare(&self, client: Client) -> Client {
-        if let Some(event) = self.asked.only_at {
+        if let Some(event) = self.user_options.only_at {
             client.only_at_event(event);
         }
-        if self.asked.plan { client.planning() } else { client }
+        if self.user_options.plan { client.planning() } else { client }
     }
 
-    pub(super) fn seen(&self) -> (&Global, &Output) {
+    pub(super) fn command_context(&self) -> (&Global, &Output) {
         (&self.global, &self.output)
     }
 
     /// After the command: what it would have done, if it only planned.
-    pub(super) async fn tell(&self, client: &Client, done: Result<(), Failure>) -> Result<(), Failure> {
-        if !self.asked.plan {
-            return done;
+    pub(super) async fn report_plan(&self, client: &Client, result: Result<(), Failure>) -> Result<(), Failure> {
+        if !self.user_options.plan {
+            return result;
         }
-        done?;
+        result?;
         let plan = client.plan().await?;
-        if let Some(kept) = &self.asked.keep_plan {
-            *kept.borrow_mut() = Some(plan);
+        if let Some(slot) = &self.user_options.keep_plan {
+            *slot.borrow_mut() = Some(plan);
             return Ok(());
         }
         let token = format!("{}-{}", plan.next_event, plan.fingerprint);
-        let view =
-            PlanView::new(plan, &client.account_names().await?).done_by(repeated(&self.asked.typed, &token), token);
-        self.page.answer(&view, |page| render::plan_page(page, &view));
+        let view = PlanView::new(plan, &client.account_names().await?)
+            .with_command(command_with_token(&self.user_options.typed, &token), token);
+        self.user_output.print_result(&view, |page| render::plan_page(page, &view));
         Ok(())
     }
 }
 
 /// The command line as it was typed, to do what was planned.
-fn repeated(typed: &[String], token: &str) -> String {
+fn command_with_token(typed: &[String], token: &str) -> String {
     let mut words: Vec<&str> = typed.iter().map(String::as_str).filter(|word| *word != "--plan").collect();
     words.extend(["--if-unchanged", token]);
     shell::quorate(&words)
 }
 
 /// Refuses to plan what changes something else than the state of the cluster.
-pub(super) fn check(command: &Command, global: &Global) -> Result<(), Failure> {
+pub(super) fn check_plannable(command: &Command, global: &Global) -> Result<(), Failure> {
     if (!global.plan && global.if_unchanged.is_none()) || can_be_planned(command) {
         return Ok(());
     }
@@ -124,27 +124,29 @@ pub(super) fn run_unchanged(token: &str, global: &Global, output: &Output) -> Re
         let message = format!("{token:?} is not what `--plan` has printed");
         return Err(Failure::usage(message).next("quorate plan --help"));
     };
-    for _ in 0..TRIES {
-        let kept = Kept::default();
-        let planning = Global { plan: true, if_unchanged: None, keep_plan: Some(Rc::clone(&kept)), ..global.clone() };
-        super::run(command_again(global)?, &planning, &output.muted())?;
-        let Some(plan) = kept.take().filter(|plan| plan.fingerprint == fingerprint) else { return Err(changed()) };
-        let doing = Global { if_unchanged: None, only_at: Some(plan.next_event), ..global.clone() };
-        match super::run(command_again(global)?, &doing, output) {
+    for _ in 0..ATTEMPTS_MAX {
+        let slot = PlanSlot::default();
+        let planning = Global { plan: true, if_unchanged: None, keep_plan: Some(Rc::clone(&slot)), ..global.clone() };
+        super::run(reparse_command(global)?, &planning, &output.muted())?;
+        let Some(plan) = slot.take().filter(|plan| plan.fingerprint == fingerprint) else {
+            return Err(plan_changed_error());
+        };
+        let executing = Global { if_unchanged: None, only_at: Some(plan.next_event), ..global.clone() };
+        match super::run(reparse_command(global)?, &executing, output) {
             // Something has happened in between: perhaps nothing that matters.
             Err(failure) if failure.refusal.code == Win32Code::ERROR_REVISION_MISMATCH => {}
-            done => return done,
+            result => return result,
         }
     }
-    Err(changed())
+    Err(plan_changed_error())
 }
 
-fn command_again(global: &Global) -> Result<Command, Failure> {
+fn reparse_command(global: &Global) -> Result<Command, Failure> {
     let line = std::iter::once("quorate").chain(global.typed.iter().map(String::as_str));
     Cli::try_parse_from(line).map(|cli| cli.command).map_err(|error| Failure::usage(error.to_string()))
 }
 
-fn changed() -> Failure {
+fn plan_changed_error() -> Failure {
     let message =
         "This would not do any more what was planned, and nothing was changed; look at it again with `--plan`";
     Failure::refused(Win32Code::ERROR_REVISION_MISMATCH, message).next("quorate events")
@@ -155,7 +157,7 @@ pub(super) async fn run(session: &Session<'_>, command: PlanCommand) -> Result<(
     match command {
         PlanCommand::NodeLoss { nodes } if nodes.is_empty() => {
             let views: Vec<LossView> = client.losses().await?.into_iter().map(LossView::from).collect();
-            session.output.answer(&views, |page| render::losses_page(page, &views));
+            session.output.print_result(&views, |page| render::losses_page(page, &views));
             return Ok(());
         }
         PlanCommand::NodeLoss { nodes } => client.suppose_loss(&nodes).await?,
@@ -171,6 +173,6 @@ pub(super) async fn run(session: &Session<'_>, command: PlanCommand) -> Result<(
         }
     }
     let view = PlanView::new(client.plan().await?, &client.account_names().await?);
-    session.output.answer(&view, |page| render::plan_page(page, &view));
+    session.output.print_result(&view, |page| render::plan_page(page, &view));
     Ok(())
 }

@@ -1,11 +1,11 @@
 //! Properties, the same way for every kind of object.
 
 use super::Session;
+use crate::args::properties::{Assignment, Properties, Set, ValueType};
 use crate::args::property_help;
-use crate::args::set::{Assignment, Properties, Set, ValueType};
-use crate::failure::Failure;
+use crate::exit_status::Failure;
+use crate::input::property_value;
 use crate::render;
-use crate::value_text;
 use crate::view::{DecodedProperty, PropertyView};
 use client::{Object, Reply};
 use model::fold;
@@ -20,22 +20,22 @@ fn scope_of(private: bool) -> PropertyScope {
 pub(super) async fn list(session: &Session<'_>, object: Object<'_>, which: Properties) -> Result<(), Failure> {
     let listed = session.client.properties(object, scope_of(which.private)).await?;
     let views: Vec<PropertyView> = listed.into_iter().map(|property| DecodedProperty::new(property).into()).collect();
-    session.output.answer(&views, |page| render::property_list(page, &views));
+    session.output.print_result(&views, |page| render::property_list(page, &views));
     Ok(())
 }
 
 /// Does what `set` asks for; `of` is the object in a sentence.
-pub(super) async fn set(session: &Session<'_>, object: Object<'_>, set: &Set, of: &str) -> Result<(), Failure> {
-    let parts = changes(session, object, set).await?;
-    make(session, object, parts, sentence(set, of)).await
+pub(super) async fn set(session: &Session<'_>, object: Object<'_>, set: &Set, label: &str) -> Result<(), Failure> {
+    let parts = scoped_changes(session, object, set).await?;
+    apply_changes(session, object, parts, confirmation(set, label)).await
 }
 
 /// Makes the changes, first asking of each part whether it will be accepted when there are two.
-pub(super) async fn make(
+pub(super) async fn apply_changes(
     session: &Session<'_>,
     object: Object<'_>,
-    parts: Parts,
-    sentence: String,
+    parts: ScopedChanges,
+    message: String,
 ) -> Result<(), Failure> {
     if parts.len() > 1 {
         for (scope, changes) in &parts {
@@ -48,15 +48,19 @@ pub(super) async fn make(
             reply = Reply::Stored;
         }
     }
-    session.done(reply, sentence);
+    session.report_done(reply, message);
     Ok(())
 }
 
 /// Common and private properties are set by a command each.
-pub(super) type Parts = Vec<(PropertyScope, Vec<PropertyChange>)>;
+pub(super) type ScopedChanges = Vec<(PropertyScope, Vec<PropertyChange>)>;
 
 /// What `set` asks for, as the cluster takes it. A property that only the private ones have is one of them without `--private`.
-pub(super) async fn changes(session: &Session<'_>, object: Object<'_>, set: &Set) -> Result<Parts, Failure> {
+pub(super) async fn scoped_changes(
+    session: &Session<'_>,
+    object: Object<'_>,
+    set: &Set,
+) -> Result<ScopedChanges, Failure> {
     let common = property::table(object.kind());
     // The name of a resource is no property that can be set, but that of a Network Name is.
     let is_common = |name: &str| {
@@ -64,24 +68,24 @@ pub(super) async fn changes(session: &Session<'_>, object: Object<'_>, set: &Set
         !set.private && property::find(common, name).is_some_and(can_be_set)
     };
     let needs_private = set.assignments.iter().any(|assignment| !is_common(&assignment.name));
-    let private = if needs_private { private_properties(session, object).await? } else { Private::default() };
-    let near_common = |name: &str| near_name(name, common.iter().map(|row| row.name));
+    let private = if needs_private { private_properties(session, object).await? } else { PrivateProperties::default() };
+    let similar_common = |name: &str| near_name(name, common.iter().map(|row| row.name));
     let is_private = |name: &str| {
-        set.private || private.syntax_of(name).is_some() || (private.are_any && near_common(name).is_none())
+        set.private || private.syntax_of(name).is_some() || (private.accepts_any && similar_common(name).is_none())
     };
-    let mut parts: Parts = Vec::new();
-    let mut done: Vec<&str> = Vec::new();
+    let mut parts: ScopedChanges = Vec::new();
+    let mut seen: Vec<&str> = Vec::new();
     for assignment in &set.assignments {
         let name = assignment.name.as_str();
-        if done.iter().any(|other| fold::equals(other, name)) {
+        if seen.iter().any(|other| fold::equals(other, name)) {
             continue;
         }
-        done.push(name);
+        seen.push(name);
         if !is_common(name)
             && !is_private(name)
-            && let Some(near) = private.near(name)
+            && let Some(near) = private.similar_name(name)
         {
-            return Err(unknown(object, name, near));
+            return Err(unknown_property_error(object, name, near));
         }
         // An unknown one is asked for as a common one, and the cluster refuses it.
         let scope = scope_of(is_private(name) && !is_common(name));
@@ -93,23 +97,24 @@ pub(super) async fn changes(session: &Session<'_>, object: Object<'_>, set: &Set
             PropertyScope::Common => row.map(|row| row.syntax),
             PropertyScope::Private => {
                 let syntax = private.syntax_of(name).or(set.syntax.map(ValueType::syntax));
-                let syntax = syntax.or_else(|| (private.are_any && assignment.is_number()).then_some(Syntax::Dword));
-                if syntax.is_none() && private.are_all && !set.reset {
-                    warn_unknown(session, name, private.near(name));
+                let syntax =
+                    syntax.or_else(|| (private.accepts_any && assignment.is_number()).then_some(Syntax::Dword));
+                if syntax.is_none() && private.is_exhaustive && !set.reset {
+                    warn_unknown(session, name, private.similar_name(name));
                 }
                 syntax
             }
         };
         let change = change(assignment, set, syntax.unwrap_or(Syntax::Sz), row)?;
         match parts.iter_mut().find(|(other, _)| *other == scope) {
-            Some((_, changes)) => changes.push(change),
+            Some((_, scoped_changes)) => scoped_changes.push(change),
             None => parts.push((scope, vec![change])),
         }
     }
     Ok(parts)
 }
 
-fn unknown(object: Object<'_>, name: &str, near: &str) -> Failure {
+fn unknown_property_error(object: Object<'_>, name: &str, near: &str) -> Failure {
     let kind = object.kind();
     let message = format!("No {} has a property {name:?}; did you mean {near}?", kind.name());
     let next = format!("quorate {} set --help", property_help::noun(kind));
@@ -149,25 +154,25 @@ fn change(
     }
     let value = match row.filter(|row| row.syntax == syntax) {
         _ if set.reset => None,
-        Some(row) => Some(value_text::parse_known(row, &texts)?),
-        None => Some(value_text::parse(name, syntax, &texts)?),
+        Some(row) => Some(property_value::parse_known(row, &texts)?),
+        None => Some(property_value::parse(name, syntax, &texts)?),
     };
     Ok(PropertyChange { name: name.clone(), value })
 }
 
 /// The private properties that are set or that the type of the object defines, with the types of their values.
 #[derive(Default)]
-struct Private {
+struct PrivateProperties {
     known: Vec<(String, Syntax)>,
     /// Of a built-in type.
     rows: Vec<&'static Property>,
     /// The type is a built-in one: no other property means anything to it.
-    are_all: bool,
+    is_exhaustive: bool,
     /// The type is a library, and only that knows its properties.
-    are_any: bool,
+    accepts_any: bool,
 }
 
-impl Private {
+impl PrivateProperties {
     fn syntax_of(&self, name: &str) -> Option<Syntax> {
         self.known.iter().find(|(known, _)| fold::equals(known, name)).map(|(_, syntax)| *syntax)
     }
@@ -176,21 +181,23 @@ impl Private {
         self.rows.iter().find(|row| fold::equals(row.name, name)).copied()
     }
 
-    fn near(&self, name: &str) -> Option<&str> {
+    fn similar_name(&self, name: &str) -> Option<&str> {
         near_name(name, self.known.iter().map(|(known, _)| known.as_str()))
     }
 }
 
-async fn private_properties(session: &Session<'_>, object: Object<'_>) -> Result<Private, Failure> {
+async fn private_properties(session: &Session<'_>, object: Object<'_>) -> Result<PrivateProperties, Failure> {
     let listed = session.client.properties(object, PropertyScope::Private).await?.into_iter();
-    let syntax_of = |property: client::PropertyView| Some((property.name, value_text::syntax_of(&property.syntax)?));
-    let mut private = Private { known: listed.filter_map(syntax_of).collect(), ..Private::default() };
+    let syntax_of =
+        |property: client::PropertyView| Some((property.name, property_value::syntax_of(&property.syntax)?));
+    let mut private =
+        PrivateProperties { known: listed.filter_map(syntax_of).collect(), ..PrivateProperties::default() };
     let Object::Resource(resource) = object else { return Ok(private) };
     let Some(built_in) = resource_types::implementation(&session.client.resource(resource).await?.type_name) else {
-        private.are_any = true;
+        private.accepts_any = true;
         return Ok(private);
     };
-    private.are_all = true;
+    private.is_exhaustive = true;
     private.rows = built_in.properties().collect();
     for row in built_in.optional {
         if private.syntax_of(row.name).is_none() {
@@ -201,7 +208,7 @@ async fn private_properties(session: &Session<'_>, object: Object<'_>) -> Result
 }
 
 /// `Set Description and Priority of group Web`.
-pub(super) fn sentence(set: &Set, object: &str) -> String {
+pub(super) fn confirmation(set: &Set, object: &str) -> String {
     let mut names: Vec<&str> = Vec::new();
     for assignment in &set.assignments {
         if !names.iter().any(|name| fold::equals(name, &assignment.name)) {
@@ -232,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn the_table_says_how_a_value_is_read() {
+    fn values_are_parsed_by_their_table_entry() {
         assert_eq!(value(&set(&[("priority", Some("3000"))], false)), Ok(Some(Value::Dword(3000))));
         assert_eq!(value(&set(&[("Description", Some("3000"))], false)), Ok(Some(Value::Sz("3000".into()))));
         let twice = set(&[("AntiAffinityClassNames", Some("a")), ("antiaffinityclassnames", Some("b"))], false);
@@ -240,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_value_is_a_value_and_only_reset_returns_to_the_default() {
+    fn empty_value_differs_from_reset() {
         assert_eq!(value(&set(&[("Description", Some(""))], false)), Ok(Some(Value::Sz(String::new()))));
         assert_eq!(value(&set(&[("Description", Some(""))], true)), Ok(None));
         assert_eq!(value(&set(&[("Description", None)], true)), Ok(None));
@@ -249,8 +256,8 @@ mod tests {
     }
 
     #[test]
-    fn a_property_given_twice_is_named_once() {
+    fn repeated_property_is_reported_once() {
         let twice = set(&[("A", Some("1")), ("a", Some("2")), ("B", Some("3"))], false);
-        assert_eq!(sentence(&twice, "group Web"), "Set A, B of group Web");
+        assert_eq!(confirmation(&twice, "group Web"), "Set A, B of group Web");
     }
 }

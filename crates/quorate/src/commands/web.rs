@@ -1,7 +1,7 @@
 //! `quorate web`.
 
 use super::Session;
-use crate::failure::Failure;
+use crate::exit_status::Failure;
 use crate::shell::shell_word;
 use serde::Serialize;
 
@@ -20,10 +20,10 @@ pub(super) async fn run(session: &Session<'_>) -> Result<(), Failure> {
     let node = session.client.status().await?.node_name;
     let tunnel = port_of(&url).map(|port| format!("ssh -N -L {port}:127.0.0.1:{port} {}", shell_word(&node)));
     let view = PageView { url, node, tunnel };
-    session.output.answer(&view, |_| {
-        let from_afar =
+    session.output.print_result(&view, |_| {
+        let tunnel_hint =
             view.tunnel.as_ref().map_or(String::new(), |tunnel| format!("\nFrom another machine, first: {tunnel}"));
-        format!("{}\n\nFor one browser on {}, within ten minutes.{from_afar}", view.url, view.node)
+        format!("{}\n\nFor one browser on {}, within ten minutes.{tunnel_hint}", view.url, view.node)
     });
     Ok(())
 }

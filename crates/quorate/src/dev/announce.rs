@@ -1,10 +1,10 @@
 //! What `quorate dev` tells the user: where the cluster is, what to try next, and what happens.
 
-use super::folder::DevCluster;
+use super::directory::DevCluster;
 use crate::args::dev::Dev;
 use crate::connection::LOCAL_SOCKET;
-use crate::dev::folder;
-use crate::failure::Failure;
+use crate::dev::directory;
+use crate::exit_status::Failure;
 use crate::output::Output;
 use crate::render::{Cell, Column, Page, table};
 use crate::shell::shell_word;
@@ -17,9 +17,9 @@ pub(super) struct Announcer {
     output: Output,
     dir: PathBuf,
     /// The beginning of a command that can be pasted: this program as it was started, and `--cluster` where it is needed.
-    quorate: String,
+    command_prefix: String,
     /// The command that starts this cluster again.
-    again: String,
+    restart_command: String,
 }
 
 /// `dev -o json`: written once, when the cluster is ready.
@@ -52,18 +52,19 @@ impl Announcer {
         let program = shell_word(&program);
         let shown_dir = shell_word(&dir.display().to_string());
         // Without --cluster a command finds this cluster only in its usual place, and only where there is no real one.
-        let is_found = folder::default_dir().and_then(|usual| usual.canonicalize().ok()).as_deref() == Some(dir)
+        let is_default = directory::default_dir().and_then(|default_dir| default_dir.canonicalize().ok()).as_deref()
+            == Some(dir)
             && !Path::new(LOCAL_SOCKET).exists()
             && std::env::var_os("QUORATE_CLUSTER").is_none();
-        let quorate = if is_found { program.clone() } else { format!("{program} --cluster {shown_dir}") };
-        let again =
+        let command_prefix = if is_default { program.clone() } else { format!("{program} --cluster {shown_dir}") };
+        let restart_command =
             if dev.dir.is_some() { format!("{program} dev --dir {shown_dir}") } else { format!("{program} dev") };
-        Announcer { output, dir: dir.to_owned(), quorate, again }
+        Announcer { output, dir: dir.to_owned(), command_prefix, restart_command }
     }
 
     /// One line for people; with `-o json`, beside the JSON.
     pub(super) fn line(&self, line: &str) {
-        if self.output.is_json() { self.output.note(line) } else { self.output.text(line) }
+        if self.output.is_json() { self.output.note(line) } else { self.output.print_line(line) }
     }
 
     pub(super) fn starting(&self, cluster: &DevCluster, is_new: bool) {
@@ -77,7 +78,7 @@ impl Announcer {
     }
 
     pub(super) fn stopped(&self) {
-        self.line(&format!("Stopped. The same cluster starts again with: {}", self.again));
+        self.line(&format!("Stopped. The same cluster starts again with: {}", self.restart_command));
     }
 
     /// The cluster answers, and the demo is there as far as it came.
@@ -88,7 +89,7 @@ impl Announcer {
         demo: Option<Result<GroupView, Failure>>,
     ) -> Result<(), Failure> {
         let nodes = client.nodes().await?;
-        let (demo, trouble) = match demo {
+        let (demo, demo_error) = match demo {
             Some(Ok(group)) => (Some(group), None),
             Some(Err(failure)) => (None, Some(failure)),
             None => (None, None),
@@ -96,11 +97,12 @@ impl Announcer {
         // It does not matter when another program has the port.
         let page_url = client.open_page().await.ok();
         let view = ReadyView { page: page_url.as_deref(), ..ready_view(&self.dir, cluster, &nodes, demo.as_ref()) };
-        self.output.answer(&view, |page| {
-            let at = page_url.as_ref().map_or(String::new(), |url| format!("The cluster in a browser: {url}\n\n"));
-            self.ready_text(page, cluster, &nodes, demo.as_ref()) + &at + &self.hints(&nodes, demo.as_ref())
+        self.output.print_result(&view, |page| {
+            let browser_hint =
+                page_url.as_ref().map_or(String::new(), |url| format!("The cluster in a browser: {url}\n\n"));
+            self.ready_text(page, cluster, &nodes, demo.as_ref()) + &browser_hint + &self.hints(&nodes, demo.as_ref())
         });
-        if let Some(failure) = trouble {
+        if let Some(failure) = demo_error {
             self.line(&format!("The demo could not be made: {}", failure.refusal));
         }
         Ok(())
@@ -141,7 +143,7 @@ impl Announcer {
     }
 
     fn commands(&self, nodes: &[NodeView], demo: Option<&GroupView>) -> Vec<(String, String)> {
-        let quorate = &self.quorate;
+        let quorate = &self.command_prefix;
         let mut commands = vec![(format!("{quorate} node list"), String::new())];
         if let Some(group) = demo {
             let name = shell_word(&group.name);

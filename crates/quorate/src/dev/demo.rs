@@ -1,7 +1,7 @@
 //! The demo role: a group with a web page, made once and then left to the user.
 
-use super::folder::DevCluster;
-use crate::failure::Failure;
+use super::directory::DevCluster;
+use crate::exit_status::Failure;
 use crate::shell::shell_word;
 use client::{Client, Command, GroupView, Object, PropertyScope, Reply};
 use model::GroupState;
@@ -18,11 +18,11 @@ const RESOURCE_TYPE: &str = "Generic Application";
 const GROUP_TYPE: u32 = 107;
 
 /// Told to the user if it takes longer; the cluster goes on.
-const ONLINE_DEADLINE: Duration = Duration::from_secs(30);
+const ONLINE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Makes what is missing of the demo, and waits until it is online if it is meant to be. An interrupted start is made
 /// good by the next one; what the user has changed since stays.
-pub(super) async fn make(client: &Client, cluster: &DevCluster, program: &Path) -> Result<GroupView, Failure> {
+pub(super) async fn ensure(client: &Client, cluster: &DevCluster, program: &Path) -> Result<GroupView, Failure> {
     let demo = &cluster.demo;
     match client.group(&demo.group).await {
         Ok(_) => {}
@@ -41,11 +41,11 @@ pub(super) async fn make(client: &Client, cluster: &DevCluster, program: &Path) 
     if created {
         client.online_group(&demo.group, None).await?;
     }
-    let wanted = client.group(&demo.group).await?;
-    if wanted.persistent_state == 0 {
-        return Ok(wanted);
+    let current = client.group(&demo.group).await?;
+    if current.persistent_state == 0 {
+        return Ok(current);
     }
-    let waited = client.wait_for_group(&demo.group, |group| group.state() == GroupState::Online, ONLINE_DEADLINE).await;
+    let waited = client.wait_for_group(&demo.group, |group| group.state() == GroupState::Online, ONLINE_TIMEOUT).await;
     match waited {
         Err(refusal) if refusal.code == Win32Code::ERROR_TIMEOUT => Ok(client.group(&demo.group).await?),
         waited => Ok(waited?),
@@ -53,7 +53,7 @@ pub(super) async fn make(client: &Client, cluster: &DevCluster, program: &Path) 
 }
 
 async fn create_group(client: &Client, cluster: &DevCluster) -> Result<(), Refusal> {
-    let id = GroupId(cluster.demo.group.parse().map_err(|_| not_an_id(&cluster.demo.group))?);
+    let id = GroupId(cluster.demo.group.parse().map_err(|_| invalid_id(&cluster.demo.group))?);
     let owner = NodeId(client.status().await?.node_id);
     let create = GroupCommand::Create { id, name: GROUP.to_owned(), group_type: GROUP_TYPE, owner };
     client.execute(&Command::Group(create)).await?;
@@ -63,7 +63,7 @@ async fn create_group(client: &Client, cluster: &DevCluster) -> Result<(), Refus
 }
 
 async fn create_resource(client: &Client, cluster: &DevCluster) -> Result<Reply, Refusal> {
-    let id = ResourceId(cluster.demo.resource.parse().map_err(|_| not_an_id(&cluster.demo.resource))?);
+    let id = ResourceId(cluster.demo.resource.parse().map_err(|_| invalid_id(&cluster.demo.resource))?);
     let create = ResourceCommand::Create {
         id,
         group: cluster.demo.group.clone(),
@@ -77,14 +77,14 @@ async fn create_resource(client: &Client, cluster: &DevCluster) -> Result<Reply,
 /// The program may have been built in another place since the last start.
 async fn set_command_line(client: &Client, cluster: &DevCluster, program: &Path) -> Result<(), Refusal> {
     let program_word = shell_word(&program.display().to_string());
-    let wanted = [
+    let desired = [
         ("CommandLine", format!("{program_word} demo-web --listen {}", cluster.demo.address())),
         ("CurrentDirectory", "/".to_owned()),
     ];
     let object = Object::Resource(&cluster.demo.resource);
-    let present = client.properties(object, PropertyScope::Private).await?;
-    for (name, text) in wanted {
-        let value = present.iter().find(|property| property.name == name).and_then(|property| property.value.clone());
+    let current = client.properties(object, PropertyScope::Private).await?;
+    for (name, text) in desired {
+        let value = current.iter().find(|property| property.name == name).and_then(|property| property.value.clone());
         let value = value.and_then(|value| proto::command::value_from_wire(value).ok());
         let is_same = matches!(&value, Some(Value::Sz(old) | Value::ExpandSz(old)) if *old == text);
         if !is_same {
@@ -98,6 +98,6 @@ async fn set_command_line(client: &Client, cluster: &DevCluster, program: &Path)
     Ok(())
 }
 
-fn not_an_id(text: &str) -> Refusal {
+fn invalid_id(text: &str) -> Refusal {
     Refusal::new(Win32Code::ERROR_INVALID_DATA, format!("{text:?} in cluster.json is not an id"))
 }

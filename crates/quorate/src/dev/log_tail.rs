@@ -1,13 +1,13 @@
 //! Shows the warnings of the services: their logs go to files, so that a service can write to the end when `dev` is killed.
 
-use super::supervisor::Happening;
+use super::supervisor::DevEvent;
 use std::fs::File;
 use std::io::{Read, Seek, SeekFrom};
 use std::path::PathBuf;
 use std::time::Duration;
 use tokio::sync::mpsc;
 
-const INTERVAL: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// An older log is kept beside a new one when it has grown to this.
 const LOG_BYTES_MAX: u64 = 16 * 1024 * 1024;
@@ -16,7 +16,7 @@ const LOG_BYTES_MAX: u64 = 16 * 1024 * 1024;
 pub(super) struct LogTail {
     name: String,
     path: PathBuf,
-    read_to: u64,
+    offset: u64,
     /// The begin of a line whose end is not written yet.
     partial: Vec<u8>,
     last: String,
@@ -26,19 +26,19 @@ impl LogTail {
     /// From the present end of the log on.
     pub(super) fn new(name: &str, path: PathBuf) -> LogTail {
         let size = std::fs::metadata(&path).map_or(0, |metadata| metadata.len());
-        let read_to = if size > LOG_BYTES_MAX && std::fs::rename(&path, path.with_extension("log.old")).is_ok() {
+        let offset = if size > LOG_BYTES_MAX && std::fs::rename(&path, path.with_extension("log.old")).is_ok() {
             0
         } else {
             size
         };
-        LogTail { name: name.to_owned(), path, read_to, partial: Vec::new(), last: String::new() }
+        LogTail { name: name.to_owned(), path, offset, partial: Vec::new(), last: String::new() }
     }
 
-    pub(super) async fn run(mut self, tell: mpsc::UnboundedSender<Happening>) {
+    pub(super) async fn run(mut self, events: mpsc::UnboundedSender<DevEvent>) {
         loop {
-            tokio::time::sleep(INTERVAL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
             for line in self.new_warnings() {
-                if tell.send(Happening::Line(line)).is_err() {
+                if events.send(DevEvent::Line(line)).is_err() {
                     return;
                 }
             }
@@ -54,7 +54,7 @@ impl LogTail {
         let lines: Vec<u8> = self.partial.drain(..=end).collect();
         let lines = String::from_utf8_lossy(&lines).into_owned();
         let mut warnings = Vec::new();
-        for warning in lines.lines().filter_map(warning_of) {
+        for warning in lines.lines().filter_map(parse_warning) {
             // The same again and again is told once.
             if warning != self.last {
                 self.last = warning.to_owned();
@@ -66,14 +66,14 @@ impl LogTail {
 
     fn read_more(&mut self) -> std::io::Result<()> {
         let mut file = File::open(&self.path)?;
-        file.seek(SeekFrom::Start(self.read_to))?;
-        self.read_to += file.read_to_end(&mut self.partial)? as u64;
+        file.seek(SeekFrom::Start(self.offset))?;
+        self.offset += file.read_to_end(&mut self.partial)? as u64;
         Ok(())
     }
 }
 
 /// What follows the level, when a line of the log is a warning or an error: `TIME WARN text`.
-fn warning_of(line: &str) -> Option<&str> {
+fn parse_warning(line: &str) -> Option<&str> {
     let (_time, rest) = line.split_once(' ')?;
     let (level, text) = rest.trim_start().split_once(' ')?;
     matches!(level, "WARN" | "ERROR").then(|| text.trim())
@@ -86,14 +86,14 @@ mod tests {
 
     #[test]
     fn only_warnings_and_errors_are_shown() {
-        assert_eq!(warning_of("2026-01-31T12:00:00.000001Z  WARN no quorum"), Some("no quorum"));
-        assert_eq!(warning_of("2026-01-31T12:00:00.000001Z ERROR disk: full"), Some("disk: full"));
-        assert_eq!(warning_of("2026-01-31T12:00:00.000001Z  INFO WARN is a word"), None);
-        assert_eq!(warning_of(""), None);
+        assert_eq!(parse_warning("2026-01-31T12:00:00.000001Z  WARN no quorum"), Some("no quorum"));
+        assert_eq!(parse_warning("2026-01-31T12:00:00.000001Z ERROR disk: full"), Some("disk: full"));
+        assert_eq!(parse_warning("2026-01-31T12:00:00.000001Z  INFO WARN is a word"), None);
+        assert_eq!(parse_warning(""), None);
     }
 
     #[test]
-    fn a_line_is_shown_when_it_is_complete_and_once() {
+    fn complete_lines_are_shown_once() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("service.log");
         let mut log = File::create(&path).unwrap();

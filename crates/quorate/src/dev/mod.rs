@@ -7,92 +7,92 @@
 
 mod announce;
 mod demo;
-pub(crate) mod folder;
+pub(crate) mod directory;
+mod leftovers;
 mod lock;
 mod log_tail;
 mod moves;
 mod ports;
-mod remains;
 mod supervisor;
 
 use crate::args::dev::Dev;
 use crate::connection;
-use crate::failure::Failure;
+use crate::exit_status::Failure;
 use crate::output::Output;
 use crate::stop_signals::StopSignals;
 use announce::Announcer;
 use client::{Client, Endpoint, Object, PropertyScope};
-use folder::DevCluster;
+use directory::DevCluster;
 use log_tail::LogTail;
 use model::{Value, Win32Code};
 use std::path::{Path, PathBuf};
 use std::pin::pin;
 use std::time::Duration;
-use supervisor::{Happening, Supervisor, Wish};
+use supervisor::{DesiredState, DevEvent, Supervisor};
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
-const NODES: u32 = 3;
+const DEFAULT_NODES: u32 = 3;
 
 /// A cluster that has not formed by then has a reason that its logs tell.
-const FORM_DEADLINE: Duration = Duration::from_secs(30);
+const FORM_TIMEOUT: Duration = Duration::from_secs(30);
 const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
 /// A service that stops when most others have stopped gets so long.
-const LONELY_DEADLINE: Duration = Duration::from_secs(1);
+const MINORITY_STOP_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(crate) fn run(dev: &Dev, output: &Output) -> Result<(), Failure> {
     let dir = match &dev.dir {
         Some(dir) => dir.clone(),
-        None => folder::default_dir().ok_or_else(|| {
+        None => directory::default_dir().ok_or_else(|| {
             Failure::refused(Win32Code::ERROR_FILE_NOT_FOUND, "Neither HOME nor XDG_STATE_HOME names a folder")
                 .next("quorate dev --dir DIR")
         })?,
     };
-    let dir = folder::create_dir(&dir)?;
-    let _lock = lock::take(&dir)?;
-    let (mut cluster, is_new) = find_or_make(&dir, dev)?;
-    ports::add_for_metrics(&mut cluster)?;
+    let dir = directory::create_dir(&dir)?;
+    let _lock = lock::acquire(&dir)?;
+    let (mut cluster, is_new) = load_or_create(&dir, dev)?;
+    ports::assign_metrics_ports(&mut cluster)?;
     let announcer = Announcer::new(dev, &dir, output.clone());
     // What is left of an earlier run holds the ports and the data.
-    let left_over = remains::end_all(&cluster)?;
+    let left_over = leftovers::kill_all(&cluster)?;
     if left_over > 0 {
         announcer
             .line(&format!("Ended {left_over} processes that an earlier quorate dev had left in {}", dir.display()));
     }
     ports::check(&cluster, !dev.no_demo)?;
-    folder::write(&dir, &cluster)?;
+    directory::write(&dir, &cluster)?;
     announcer.starting(&cluster, is_new);
 
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(2)
         .enable_all()
         .build()
-        .map_err(|error| Failure::file("The program cannot be started", &error))?;
-    let ran = runtime.block_on(run_cluster(dev, &cluster, announcer));
+        .map_err(|error| Failure::io("The program cannot be started", &error))?;
+    let result = runtime.block_on(run_cluster(dev, &cluster, announcer));
     runtime.shutdown_background();
     // Applications end with their hosts, and hosts with their services; this makes sure of it.
-    remains::end_all(&cluster)?;
+    leftovers::kill_all(&cluster)?;
     // Nothing answers under the names any more, and the folder may be deleted before they are. Where they may not be removed there are none.
     drop(service::forget_names(&cluster.instance));
-    ran
+    result
 }
 
 /// The cluster that is in the folder, or a new one; whether it is new.
-fn find_or_make(dir: &Path, dev: &Dev) -> Result<(DevCluster, bool), Failure> {
-    let Some(cluster) = folder::load(dir)? else {
-        let nodes = dev.nodes.unwrap_or(NODES) as u16;
+fn load_or_create(dir: &Path, dev: &Dev) -> Result<(DevCluster, bool), Failure> {
+    let Some(cluster) = directory::load(dir)? else {
+        let nodes = dev.nodes.unwrap_or(DEFAULT_NODES) as u16;
         let ports = ports::choose(nodes + 1, dev.base_port)?;
         let (demo_port, peer_ports) = ports.split_last().expect("at least two ports were asked for");
-        return Ok((folder::new_cluster(dir, peer_ports, *demo_port), true));
+        return Ok((directory::new_cluster(dir, peer_ports, *demo_port), true));
     };
-    let other_folder = || "quorate dev --dir OTHER".to_owned();
+    let other_dir = || "quorate dev --dir OTHER".to_owned();
     let nodes = cluster.nodes.len();
-    if dev.nodes.is_some_and(|wanted| wanted as usize != nodes) {
+    if dev.nodes.is_some_and(|requested| requested as usize != nodes) {
         let message =
             format!("{} holds a cluster of {nodes} nodes: leave --nodes away, or take another folder", dir.display());
-        return Err(Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next(other_folder()));
+        return Err(Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next(other_dir()));
     }
     let first_port = cluster.nodes.first().map(|node| node.peer_port);
     if dev.base_port.is_some() && dev.base_port != first_port {
@@ -100,36 +100,36 @@ fn find_or_make(dir: &Path, dev: &Dev) -> Result<(DevCluster, bool), Failure> {
             "{} holds a cluster with other ports: leave --base-port away, or take another folder",
             dir.display()
         );
-        return Err(Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next(other_folder()));
+        return Err(Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next(other_dir()));
     }
     Ok((cluster, false))
 }
 
 async fn run_cluster(dev: &Dev, cluster: &DevCluster, announcer: Announcer) -> Result<(), Failure> {
-    let (wish, wishes) = watch::channel(Wish::Run);
-    let (tell, mut happenings) = mpsc::unbounded_channel();
+    let (desired_tx, desired_rx) = watch::channel(DesiredState::Run);
+    let (events_tx, mut events_rx) = mpsc::unbounded_channel();
     // Signals first: a Ctrl-C from now on stops what was started.
     let mut stop = StopSignals::new()?;
-    let mut services = start_services(cluster, &wishes, &tell)?;
-    let mut work = JoinSet::new();
+    let mut services = start_services(cluster, &desired_rx, &events_tx)?;
+    let mut tasks = JoinSet::new();
     for node in &cluster.nodes {
-        work.spawn(LogTail::new(&node.name, node.log_file()).run(tell.clone()));
+        tasks.spawn(LogTail::new(&node.name, node.log_file()).run(events_tx.clone()));
     }
-    let (service_ends, ends) = watch::channel(None);
+    let (exits_tx, exits_rx) = watch::channel(None);
     let mut ready = Box::pin(bring_up(dev, cluster, &announcer));
     let mut is_ready = false;
     let mut result = Ok(());
     loop {
         tokio::select! {
             () = stop.next() => break,
-            Some(happening) = happenings.recv() => match happening {
-                Happening::Line(line) => announcer.line(&line),
-                Happening::Ended { node, at } => drop(service_ends.send(Some((node, at)))),
+            Some(happening) = events_rx.recv() => match happening {
+                DevEvent::Line(line) => announcer.line(&line),
+                DevEvent::Exited { node, at } => drop(exits_tx.send(Some((node, at)))),
             },
             up = &mut ready, if !is_ready => {
                 is_ready = true;
                 match up {
-                    Ok(client) => drop(work.spawn(moves::tell(client, cluster.clone(), ends.clone(), tell.clone()))),
+                    Ok(client) => drop(tasks.spawn(moves::reporter(client, cluster.clone(), exits_rx.clone(), events_tx.clone()))),
                     Err(failure) => { result = Err(failure); break; }
                 }
             },
@@ -139,8 +139,8 @@ async fn run_cluster(dev: &Dev, cluster: &DevCluster, announcer: Announcer) -> R
     }
     drop(ready);
     announcer.stopping();
-    stop_services(services, cluster.nodes.len(), &wish, &mut stop, &mut happenings, &announcer).await;
-    work.shutdown().await;
+    stop_services(services, cluster.nodes.len(), &desired_tx, &mut stop, &mut events_rx, &announcer).await;
+    tasks.shutdown().await;
     announcer.stopped();
     result
 }
@@ -150,49 +150,53 @@ async fn run_cluster(dev: &Dev, cluster: &DevCluster, announcer: Announcer) -> R
 async fn stop_services(
     mut services: JoinSet<()>,
     nodes: usize,
-    wish: &watch::Sender<Wish>,
+    desired_tx: &watch::Sender<DesiredState>,
     stop: &mut StopSignals,
-    happenings: &mut mpsc::UnboundedReceiver<Happening>,
+    events_rx: &mut mpsc::UnboundedReceiver<DevEvent>,
     announcer: &Announcer,
 ) {
     let quorum = nodes / 2 + 1;
-    let _ = wish.send(Wish::Stop);
-    let mut lonely = pin!(sleep(LONELY_DEADLINE));
+    let _ = desired_tx.send(DesiredState::Stop);
+    let mut minority_timeout = pin!(sleep(MINORITY_STOP_TIMEOUT));
     while !services.is_empty() {
-        let hurry = *wish.borrow() == Wish::Kill;
+        let is_killing = *desired_tx.borrow() == DesiredState::Kill;
         tokio::select! {
-            _ = services.join_next() => lonely.as_mut().reset(Instant::now() + LONELY_DEADLINE),
-            () = stop.next(), if !hurry => drop(wish.send(Wish::Kill)),
-            () = &mut lonely, if !hurry && services.len() < quorum => drop(wish.send(Wish::Kill)),
-            Some(Happening::Line(line)) = happenings.recv() => announcer.line(&line),
+            _ = services.join_next() => minority_timeout.as_mut().reset(Instant::now() + MINORITY_STOP_TIMEOUT),
+            () = stop.next(), if !is_killing => drop(desired_tx.send(DesiredState::Kill)),
+            () = &mut minority_timeout, if !is_killing && services.len() < quorum => drop(desired_tx.send(DesiredState::Kill)),
+            Some(DevEvent::Line(line)) = events_rx.recv() => announcer.line(&line),
         }
     }
 }
 
 fn start_services(
     cluster: &DevCluster,
-    wishes: &watch::Receiver<Wish>,
-    tell: &mpsc::UnboundedSender<Happening>,
+    desired_rx: &watch::Receiver<DesiredState>,
+    events_tx: &mpsc::UnboundedSender<DevEvent>,
 ) -> Result<JoinSet<()>, Failure> {
     let program = own_program()?;
     let mut services = JoinSet::new();
     for node in &cluster.nodes {
-        let supervisor =
-            Supervisor { node: node.clone(), program: program.clone(), wish: wishes.clone(), tell: tell.clone() };
+        let supervisor = Supervisor {
+            node: node.clone(),
+            program: program.clone(),
+            desired: desired_rx.clone(),
+            events: events_tx.clone(),
+        };
         services.spawn(supervisor.run());
     }
     Ok(services)
 }
 
 fn own_program() -> Result<PathBuf, Failure> {
-    std::env::current_exe().map_err(|error| Failure::file("The path of this program is not known", &error))
+    std::env::current_exe().map_err(|error| Failure::io("The path of this program is not known", &error))
 }
 
 /// Waits until the cluster answers, makes the demo, and tells the user.
 async fn bring_up(dev: &Dev, cluster: &DevCluster, announcer: &Announcer) -> Result<Client, Failure> {
-    let deadline = Instant::now() + FORM_DEADLINE;
+    let deadline = Instant::now() + FORM_TIMEOUT;
     let client = loop {
-        match formed(cluster).await {
+        match connect_if_formed(cluster).await {
             Ok(client) => break client,
             Err(_) if Instant::now() < deadline => sleep(RETRY_INTERVAL).await,
             Err(failure) => {
@@ -201,14 +205,14 @@ async fn bring_up(dev: &Dev, cluster: &DevCluster, announcer: &Announcer) -> Res
             }
         }
     };
-    never_quarantine(&client).await?;
-    let demo = if dev.no_demo { None } else { Some(demo::make(&client, cluster, &own_program()?).await) };
+    disable_quarantine(&client).await?;
+    let demo = if dev.no_demo { None } else { Some(demo::ensure(&client, cluster, &own_program()?).await) };
     announcer.ready(&client, cluster, demo).await?;
     Ok(client)
 }
 
 /// Here services are killed to see what happens: a node is kept out for that only when QuarantineThreshold is set.
-async fn never_quarantine(client: &Client) -> Result<(), Failure> {
+async fn disable_quarantine(client: &Client) -> Result<(), Failure> {
     let properties = client.properties(Object::Cluster, PropertyScope::Common).await?;
     if properties.iter().any(|property| property.name == "QuarantineThreshold" && property.is_default) {
         let never = Some(Value::Dword(0));
@@ -221,8 +225,8 @@ async fn never_quarantine(client: &Client) -> Result<(), Failure> {
 ///
 /// The cluster may still count a node's earlier life as a member, and call its groups online: each service is asked whether
 /// it is itself a member in the life that it has now.
-async fn formed(cluster: &DevCluster) -> Result<Client, Failure> {
-    let client = Client::connect(&connection::dev_endpoint(cluster)).await?.with_request_timeout(FORM_DEADLINE);
+async fn connect_if_formed(cluster: &DevCluster) -> Result<Client, Failure> {
+    let client = Client::connect(&connection::dev_endpoint(cluster)).await?.with_request_timeout(FORM_TIMEOUT);
     let nodes = client.nodes().await?;
     if nodes.is_empty() {
         return Err(Failure::refused(Win32Code::ERROR_CLUSTER_NODE_NOT_READY, "The cluster is not formed yet"));

@@ -1,7 +1,7 @@
 //! Tells of each change of owner in one line: `Web moved from n2 to n3 in 240 ms because ...`.
 
-use super::folder::DevCluster;
-use super::supervisor::Happening;
+use super::directory::DevCluster;
+use super::supervisor::DevEvent;
 use client::{Client, EventView, EventsQuery, GroupView, ObjectKind, Refusal, Win32Code};
 use model::GroupState;
 use proto::answer::object_kind_from_wire;
@@ -19,97 +19,98 @@ const CAUSE_AGE_MAX: Duration = Duration::from_secs(15);
 const INFORMATION: &str = "Information";
 
 /// The latest end of a service that `dev` has seen: node and time.
-pub(super) type ServiceEnd = Option<(u32, Instant)>;
+pub(super) type ServiceExit = Option<(u32, Instant)>;
 
 /// Follows the events of the cluster until it is aborted.
-pub(super) async fn tell(
+pub(super) async fn reporter(
     client: Client,
     cluster: DevCluster,
-    ends: watch::Receiver<ServiceEnd>,
-    tell: mpsc::UnboundedSender<Happening>,
+    exits: watch::Receiver<ServiceExit>,
+    reporter: mpsc::UnboundedSender<DevEvent>,
 ) {
     // A watch that has ended is begun again: nodes come and go here.
-    while !tell.is_closed() {
-        let mut watcher = Watcher { cluster: &cluster, ends: ends.clone(), tell: tell.clone(), known: BTreeMap::new() };
+    while !reporter.is_closed() {
+        let mut watcher =
+            MoveWatcher { cluster: &cluster, exits: exits.clone(), events: reporter.clone(), known: BTreeMap::new() };
         let _ = watcher.follow(&client).await;
         sleep(RETRY_INTERVAL).await;
     }
 }
 
 /// Where a group was seen last.
-struct Known {
+struct GroupLocation {
     owner: String,
     owner_id: u32,
     epoch: u64,
-    leaving: Option<Leaving>,
+    pending_move: Option<PendingMove>,
 }
 
 /// The group has left its owner, or is not online there any more.
-struct Leaving {
-    begun: Instant,
+struct PendingMove {
+    started_at: Instant,
     reason: Option<String>,
 }
 
-struct Watcher<'a> {
+struct MoveWatcher<'a> {
     cluster: &'a DevCluster,
-    ends: watch::Receiver<ServiceEnd>,
-    tell: mpsc::UnboundedSender<Happening>,
-    known: BTreeMap<String, Known>,
+    exits: watch::Receiver<ServiceExit>,
+    events: mpsc::UnboundedSender<DevEvent>,
+    known: BTreeMap<String, GroupLocation>,
 }
 
-impl Watcher<'_> {
+impl MoveWatcher<'_> {
     async fn follow(&mut self, client: &Client) -> Result<(), Refusal> {
         let newest = client.events(&EventsQuery { limit: 1, ..EventsQuery::default() }).await?;
         let mut watch = client.watch_events(newest.last().map_or(0, |event| event.sequence)).await?;
         for group in client.groups().await? {
-            self.known.insert(group.id.clone(), Known::of(&group));
+            self.known.insert(group.id.clone(), GroupLocation::from_group(&group));
         }
         loop {
             let event = watch.next().await?;
             let arrived = Instant::now();
-            for group in groups_of(client, &event).await? {
-                self.look_at(&group, &event, arrived);
+            for group in affected_groups(client, &event).await? {
+                self.update_group(&group, &event, arrived);
             }
         }
     }
 
-    fn look_at(&mut self, group: &GroupView, event: &EventView, arrived: Instant) {
+    fn update_group(&mut self, group: &GroupView, event: &EventView, arrived: Instant) {
         // The groups that every cluster has run nothing that users need.
         if group.core || [&self.cluster.cluster_group, &self.cluster.available_storage].contains(&&group.id) {
             return;
         }
         let Some(known) = self.known.get_mut(&group.id) else {
-            self.known.insert(group.id.clone(), Known::of(group));
+            self.known.insert(group.id.clone(), GroupLocation::from_group(group));
             return;
         };
-        let reason = reason_in(event, group);
-        if known.leaving.is_none() && (group.epoch != known.epoch || group.state() != GroupState::Online) {
-            let begun = match *self.ends.borrow() {
+        let reason = move_reason(event, group);
+        if known.pending_move.is_none() && (group.epoch != known.epoch || group.state() != GroupState::Online) {
+            let started_at = match *self.exits.borrow() {
                 Some((node, at)) if node == known.owner_id && at.elapsed() < CAUSE_AGE_MAX => at,
                 _ => arrived,
             };
-            known.leaving = Some(Leaving { begun, reason: None });
+            known.pending_move = Some(PendingMove { started_at, reason: None });
         }
-        if let Some(leaving) = &mut known.leaving {
-            leaving.reason = leaving.reason.take().or(reason);
+        if let Some(pending_move) = &mut known.pending_move {
+            pending_move.reason = pending_move.reason.take().or(reason);
         }
         if group.state() != GroupState::Online {
             return;
         }
-        if let Some(leaving) = known.leaving.take()
+        if let Some(pending_move) = known.pending_move.take()
             && group.owner_id != known.owner_id
         {
-            let took_ms = leaving.begun.elapsed().as_millis();
-            let because = leaving.reason.map_or(String::new(), |reason| format!(" because {reason}"));
+            let took_ms = pending_move.started_at.elapsed().as_millis();
+            let because = pending_move.reason.map_or(String::new(), |reason| format!(" because {reason}"));
             let line = format!("{} moved from {} to {} in {took_ms} ms{because}", group.name, known.owner, group.owner);
-            let _ = self.tell.send(Happening::Line(line));
+            let _ = self.events.send(DevEvent::Line(line));
         }
-        *known = Known::of(group);
+        *known = GroupLocation::from_group(group);
     }
 }
 
 /// The groups that the event may have moved: all of them only when a node comes or goes, so that the events of a large cluster cost little.
-async fn groups_of(client: &Client, event: &EventView) -> Result<Vec<GroupView>, Refusal> {
+async fn affected_groups(client: &Client, event: &EventView) -> Result<Vec<GroupView>, Refusal> {
     let group = match object_kind_from_wire(event.subject_kind) {
         Ok(ObjectKind::Node) => return client.groups().await,
         Ok(ObjectKind::Group) => client.group(&event.subject_id).await,
@@ -130,14 +131,14 @@ async fn groups_of(client: &Client, event: &EventView) -> Result<Vec<GroupView>,
     }
 }
 
-impl Known {
-    fn of(group: &GroupView) -> Known {
-        Known { owner: group.owner.clone(), owner_id: group.owner_id, epoch: group.epoch, leaving: None }
+impl GroupLocation {
+    fn from_group(group: &GroupView) -> GroupLocation {
+        GroupLocation { owner: group.owner.clone(), owner_id: group.owner_id, epoch: group.epoch, pending_move: None }
     }
 }
 
 /// What an event about the group gives as the reason, in its own words: `..., because the service on n1 died`.
-fn reason_in(event: &EventView, group: &GroupView) -> Option<String> {
+fn move_reason(event: &EventView, group: &GroupView) -> Option<String> {
     let about_the_group =
         object_kind_from_wire(event.subject_kind) == Ok(ObjectKind::Group) && event.subject_id == group.id;
     let (_, reason) = event.text.split_once("because ")?;

@@ -1,7 +1,7 @@
 //! The services of `quorate dev`: each is started, started again when it ends, and stopped in order.
 
-use super::folder::DevNode;
-use super::remains::NODE_DIR_VARIABLE;
+use super::directory::DevNode;
+use super::leftovers::NODE_DIR_VARIABLE;
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs::OpenOptions;
 use std::os::unix::process::ExitStatusExt;
@@ -15,21 +15,21 @@ use tokio::sync::{mpsc, watch};
 const RESTART_DELAY: Duration = Duration::from_secs(1);
 
 /// What a service gets to stop in order.
-const STOP_DEADLINE: Duration = Duration::from_secs(10);
+const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// EX_TEMPFAIL: the service's incarnation has ended and it wants a new one.
-const NEW_LIFE: i32 = 75;
+const EXIT_RESTART: i32 = 75;
 
 /// EX_CONFIG: the cluster was shut down.
-const SHUT_DOWN: i32 = 78;
+const EXIT_SHUT_DOWN: i32 = 78;
 
 /// EX_NOPERM: the node was evicted from the cluster.
-const EVICTED: i32 = 77;
+const EXIT_EVICTED: i32 = 77;
 
 /// What happened to a service.
 #[derive(Debug)]
-pub(super) enum Happening {
-    Ended {
+pub(super) enum DevEvent {
+    Exited {
         node: u32,
         at: Instant,
     },
@@ -39,7 +39,7 @@ pub(super) enum Happening {
 
 /// How far the stop has got.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Wish {
+pub(super) enum DesiredState {
     Run,
     Stop,
     /// The user has no patience left.
@@ -51,16 +51,16 @@ pub(super) struct Supervisor {
     pub(super) node: DevNode,
     /// This binary.
     pub(super) program: PathBuf,
-    pub(super) wish: watch::Receiver<Wish>,
-    pub(super) tell: mpsc::UnboundedSender<Happening>,
+    pub(super) desired: watch::Receiver<DesiredState>,
+    pub(super) events: mpsc::UnboundedSender<DevEvent>,
 }
 
 impl Supervisor {
     /// Returns when the service has been stopped.
     pub(super) async fn run(mut self) {
-        while *self.wish.borrow() == Wish::Run {
+        while *self.desired.borrow() == DesiredState::Run {
             if !self.node.settings_file().exists() {
-                self.say(format!(
+                self.report(format!(
                     "{}: the cluster was destroyed; start `quorate dev` again for a new one",
                     self.node.name
                 ));
@@ -68,19 +68,20 @@ impl Supervisor {
             }
             let delay = match self.start() {
                 // Its input stays open as long as we live: the service stops when it ends.
-                Ok((mut child, _input)) => match self.watch_over(&mut child).await.and_then(|end| self.report_end(end))
-                {
-                    Some(delay) => delay,
-                    None => return,
-                },
+                Ok((mut child, _input)) => {
+                    match self.wait_for_exit(&mut child).await.and_then(|status| self.report_exit(status)) {
+                        Some(delay) => delay,
+                        None => return,
+                    }
+                }
                 Err(error) => {
-                    self.say(format!("{}: the service cannot be started: {error}", self.node.name));
+                    self.report(format!("{}: the service cannot be started: {error}", self.node.name));
                     RESTART_DELAY
                 }
             };
             tokio::select! {
                 () = tokio::time::sleep(delay) => {}
-                () = wished(&mut self.wish, Wish::Stop) => {}
+                () = wait_for_desired(&mut self.desired, DesiredState::Stop) => {}
             }
         }
     }
@@ -105,10 +106,10 @@ impl Supervisor {
     }
 
     /// `None` when it was stopped because that was wished.
-    async fn watch_over(&mut self, child: &mut Child) -> Option<ExitStatus> {
+    async fn wait_for_exit(&mut self, child: &mut Child) -> Option<ExitStatus> {
         tokio::select! {
             status = child.wait() => return Some(status.unwrap_or_default()),
-            () = wished(&mut self.wish, Wish::Stop) => {}
+            () = wait_for_desired(&mut self.desired, DesiredState::Stop) => {}
         }
         self.stop(child).await;
         None
@@ -121,10 +122,10 @@ impl Supervisor {
         signal(child, Signal::CONT);
         tokio::select! {
             _ = child.wait() => return,
-            () = wished(&mut self.wish, Wish::Kill) => {}
-            () = tokio::time::sleep(STOP_DEADLINE) => {
+            () = wait_for_desired(&mut self.desired, DesiredState::Kill) => {}
+            () = tokio::time::sleep(STOP_TIMEOUT) => {
                 let name = &self.node.name;
-                self.say(format!("{name}: the service does not stop within {} s and is killed", STOP_DEADLINE.as_secs()));
+                self.report(format!("{name}: the service does not stop within {} s and is killed", STOP_TIMEOUT.as_secs()));
             }
         }
         // Already ended is as good.
@@ -133,19 +134,19 @@ impl Supervisor {
     }
 
     /// Tells the user, and answers how long to wait before the next start; `None`: there is none.
-    fn report_end(&self, status: ExitStatus) -> Option<Duration> {
-        let _ = self.tell.send(Happening::Ended { node: self.node.id, at: Instant::now() });
+    fn report_exit(&self, status: ExitStatus) -> Option<Duration> {
+        let _ = self.events.send(DevEvent::Exited { node: self.node.id, at: Instant::now() });
         let name = &self.node.name;
-        if status.code() == Some(NEW_LIFE) {
-            self.say(format!("{name}: this life of the service has ended; it starts a new one"));
+        if status.code() == Some(EXIT_RESTART) {
+            self.report(format!("{name}: this life of the service has ended; it starts a new one"));
             return Some(Duration::ZERO);
         }
-        if status.code() == Some(EVICTED) {
-            self.say(format!("{name}: the node was evicted; its service is not started again"));
+        if status.code() == Some(EXIT_EVICTED) {
+            self.report(format!("{name}: the node was evicted; its service is not started again"));
             return None;
         }
-        if status.code() == Some(SHUT_DOWN) {
-            self.say(format!("{name}: the cluster was shut down; start `quorate dev` again to bring it back"));
+        if status.code() == Some(EXIT_SHUT_DOWN) {
+            self.report(format!("{name}: the cluster was shut down; start `quorate dev` again to bring it back"));
             return None;
         }
         let how = match (status.signal(), status.code()) {
@@ -153,19 +154,19 @@ impl Supervisor {
             (None, Some(code)) => format!("ended with status {code} (see {})", self.node.log_file().display()),
             (None, None) => "ended".to_owned(),
         };
-        self.say(format!("{name}: the service {how}; it is started again in {} s", RESTART_DELAY.as_secs()));
+        self.report(format!("{name}: the service {how}; it is started again in {} s", RESTART_DELAY.as_secs()));
         Some(RESTART_DELAY)
     }
 
-    fn say(&self, line: String) {
+    fn report(&self, line: String) {
         // The receiver is gone only when everything stops.
-        let _ = self.tell.send(Happening::Line(line));
+        let _ = self.events.send(DevEvent::Line(line));
     }
 }
 
 /// Returns when it has come to `wish`, or when the sender is gone.
-async fn wished(wishes: &mut watch::Receiver<Wish>, wish: Wish) {
-    let _ = wishes.wait_for(|now| *now >= wish).await;
+async fn wait_for_desired(desired: &mut watch::Receiver<DesiredState>, state: DesiredState) {
+    let _ = desired.wait_for(|now| *now >= state).await;
 }
 
 fn signal(child: &Child, signal: Signal) {

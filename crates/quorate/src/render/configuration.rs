@@ -1,6 +1,6 @@
 //! Changes of the configuration.
 
-use super::event::short_time;
+use super::monitoring::event::short_time;
 use super::text::printable;
 use super::{Cell, Column, Page, table};
 use crate::shell;
@@ -8,7 +8,7 @@ use crate::view::{ChangeView, ChangedObjectView, ConfigurationView};
 use std::fmt::Write;
 
 /// Objects that a line of the history has.
-const OBJECTS: usize = 10;
+const OBJECTS_MAX: usize = 10;
 
 /// An object a line, its values below it.
 pub(crate) fn changed_objects(objects: &[ChangedObjectView]) -> String {
@@ -19,7 +19,7 @@ pub(crate) fn changed_objects(objects: &[ChangedObjectView]) -> String {
             "deleted" => '-',
             _ => '~',
         };
-        let _ = writeln!(text, "{mark} {}", titled(object));
+        let _ = writeln!(text, "{mark} {}", object_title(object));
         for value in &object.values {
             let _ = writeln!(text, "    {}: {}", printable(&value.name), printable(&value.text));
         }
@@ -34,12 +34,12 @@ pub(crate) fn configuration_page(view: &ConfigurationView) -> String {
         let _ = write!(text, " ({} {})", view.code, view.name);
     }
     text.push('\n');
-    for resource in view.to_restart.iter().take(OBJECTS) {
+    for resource in view.to_restart.iter().take(OBJECTS_MAX) {
         let command = shell::quorate(&["resource", "restart", resource]);
         let _ = writeln!(text, "{} takes what is new when it has been restarted: {command}", printable(resource));
     }
-    let made = view.change.map_or(&[][..], |_| &view.objects);
-    let groups = made.iter().filter(|object| object.fate == "made" && object.kind == "group");
+    let applied = view.change.map_or(&[][..], |_| &view.objects);
+    let groups = applied.iter().filter(|object| object.fate == "made" && object.kind == "group");
     let groups: Vec<&str> = groups.map(|group| group.name.as_str()).collect();
     match groups.as_slice() {
         [] => {}
@@ -72,9 +72,9 @@ pub(crate) fn history_page(page: &Page, changes: &[ChangeView]) -> String {
 }
 
 fn row(change: &ChangeView) -> Vec<Cell> {
-    let mut parts: Vec<String> = change.objects.iter().take(OBJECTS).map(in_a_line).collect();
-    if change.objects.len() > OBJECTS {
-        parts.push(format!("{} more", change.objects.len() - OBJECTS));
+    let mut parts: Vec<String> = change.objects.iter().take(OBJECTS_MAX).map(summarize).collect();
+    if change.objects.len() > OBJECTS_MAX {
+        parts.push(format!("{} more", change.objects.len() - OBJECTS_MAX));
     }
     if let Some(reason) = &change.reason {
         parts.push(format!("reason: {reason}"));
@@ -87,13 +87,13 @@ fn row(change: &ChangeView) -> Vec<Cell> {
 }
 
 /// `changed group Web (Priority: 2000 -> 3000)`.
-fn in_a_line(object: &ChangedObjectView) -> String {
+fn summarize(object: &ChangedObjectView) -> String {
     let values: Vec<String> = object.values.iter().map(|value| format!("{}: {}", value.name, value.text)).collect();
     let values = if values.is_empty() { String::new() } else { format!(" ({})", values.join(", ")) };
-    format!("{} {}{values}", object.fate, titled(object))
+    format!("{} {}{values}", object.fate, object_title(object))
 }
 
-fn titled(object: &ChangedObjectView) -> String {
+fn object_title(object: &ChangedObjectView) -> String {
     let (kind, name) = (object.kind.replace('_', " "), printable(&object.name));
     match &object.group {
         Some(group) => format!("{kind} {name} in {}", printable(group)),
@@ -104,12 +104,12 @@ fn titled(object: &ChangedObjectView) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use config_file::{Shown, Told, ToldValue};
+    use config_file::{DisplayedValue, ObjectDiff, ValueDiff};
 
-    fn told() -> Vec<Told> {
-        let shown = |text: &str| Some(Shown { text: text.into(), json: text.into() });
-        let value = |name: &str, before, after| ToldValue { name: name.into(), before, after };
-        let object = |kind, name: &str, group: &str, fate, values| Told {
+    fn sample_changes() -> Vec<ObjectDiff> {
+        let shown = |text: &str| Some(DisplayedValue { text: text.into(), json: text.into() });
+        let value = |name: &str, before, after| ValueDiff { name: name.into(), before, after };
+        let object = |kind, name: &str, group: &str, fate, values| ObjectDiff {
             kind,
             name: name.into(),
             group: group.into(),
@@ -124,8 +124,8 @@ mod tests {
     }
 
     #[test]
-    fn changes_stand_under_their_objects() {
-        let mut view = ConfigurationView::new("Change 3 is made", &told(), 2);
+    fn changes_are_listed_under_their_objects() {
+        let mut view = ConfigurationView::new("Change 3 is made", &sample_changes(), 2);
         view.change = Some(3);
         view.to_restart = vec!["page".into()];
         assert_eq!(

@@ -1,6 +1,6 @@
 //! Keys and values of the database.
 
-use super::text::{cut, printable};
+use super::text::{printable, truncate};
 use super::{Cell, Column, Page, table};
 use crate::view::{KeyView, TreeView, ValueView};
 use serde_json::Value as Json;
@@ -42,7 +42,7 @@ fn add_key(page: &Page, key: &TreeView, depth: usize, text: &mut String) {
         let line = printable(&line);
         text.push_str(&indent);
         match page.columns {
-            Some(columns) => text.push_str(&cut(&line, columns.saturating_sub(indent.len()).max(1))),
+            Some(columns) => text.push_str(&truncate(&line, columns.saturating_sub(indent.len()).max(1))),
             None => text.push_str(&line),
         }
         text.push('\n');
@@ -51,8 +51,8 @@ fn add_key(page: &Page, key: &TreeView, depth: usize, text: &mut String) {
     for value in &key.values {
         add(depth + 1, format!("{} = {} {}", name_of(value), value.type_name, one_line(&value.value)));
     }
-    for below in &key.keys {
-        add_key(page, below, depth + 1, text);
+    for subkey in &key.keys {
+        add_key(page, subkey, depth + 1, text);
     }
 }
 

@@ -1,6 +1,6 @@
 //! `plan`: which groups move, stop and start, in order, and for how long.
 
-use super::text::{length, printable};
+use super::text::{format_duration, printable};
 use super::{Cell, Column, Page, or_dash, table};
 use crate::view::{LossView, PlanView, PlannedGroupView};
 
@@ -23,7 +23,7 @@ pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
         text.push_str(&table(page, &columns, &view.groups.iter().map(row).collect::<Vec<_>>()));
     }
     for group in view.groups.iter().filter(|group| group.because.is_some()) {
-        text.push_str(&format!("\n{}\n", printable(&why_not(group))));
+        text.push_str(&format!("\n{}\n", printable(&explain_not_running(group))));
     }
     text.push_str(&match (view.at_rest, view.duration_ms) {
         _ if view.quorum_lost || view.groups.is_empty() => String::new(),
@@ -32,7 +32,7 @@ pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
             "\nHow long it all takes is unknown: a resource has not started or stopped in this cluster before.\n"
                 .to_owned()
         }
-        (true, Some(ms)) => format!("\nEverything is at rest after {}.\n", length(ms)),
+        (true, Some(ms)) => format!("\nEverything is at rest after {}.\n", format_duration(ms)),
     });
     if let Some(command) = &view.command {
         text.push_str(&format!("\nNothing was changed. To do this, and nothing else:\n  {}\n", printable(command)));
@@ -41,13 +41,14 @@ pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
 }
 
 fn row(group: &PlannedGroupView) -> Vec<Cell> {
-    let is_lasting = !["moves", "restarts", "starts"].contains(&group.effect.as_str());
-    let lasts = match group.lasts_ms {
-        _ if is_lasting => "-".to_owned(),
+    let is_permanent = !["moves", "restarts", "starts"].contains(&group.effect.as_str());
+    let downtime = match group.lasts_ms {
+        _ if is_permanent => "-".to_owned(),
         None => "unknown".to_owned(),
-        Some(ms) => length(ms),
+        Some(ms) => format_duration(ms),
     };
-    let begins = if group.begins_ms == 0 { "at once".to_owned() } else { format!("after {}", length(group.begins_ms)) };
+    let begins =
+        if group.begins_ms == 0 { "at once".to_owned() } else { format!("after {}", format_duration(group.begins_ms)) };
     let colour = match group.effect.as_str() {
         "stops" => "Error",
         "moves" | "restarts" => "Warning",
@@ -59,11 +60,11 @@ fn row(group: &PlannedGroupView) -> Vec<Cell> {
         Cell::new(or_dash(group.from.as_deref())),
         Cell::new(or_dash(group.to.as_deref())),
         Cell::new(begins),
-        Cell::new(lasts),
+        Cell::new(downtime),
     ]
 }
 
-fn why_not(group: &PlannedGroupView) -> String {
+fn explain_not_running(group: &PlannedGroupView) -> String {
     let because = group.because.as_deref().unwrap_or_default();
     let refused = group.refused.iter().map(|it| format!("; not {}: {}", it.node, it.reason.trim_end_matches('.')));
     format!("{} does not run then, because {because}{}.", group.name, refused.collect::<String>())

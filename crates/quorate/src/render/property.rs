@@ -1,7 +1,7 @@
 //! Properties.
 
 use super::{Cell, Column, Page, table};
-use crate::value_text::show_file_time;
+use crate::input::property_value::display_file_time;
 use crate::view::PropertyView;
 use serde_json::Value as Json;
 
@@ -16,7 +16,7 @@ pub(crate) fn property_list(page: &Page, properties: &[PropertyView]) -> String 
             vec![
                 Cell::new(&property.name),
                 Cell::new(value_text(&property.value, property.unit.as_deref())),
-                Cell::new(standing(property)),
+                Cell::new(status(property)),
                 Cell::new(property.meaning.as_deref().unwrap_or_default()),
             ]
         })
@@ -24,7 +24,7 @@ pub(crate) fn property_list(page: &Page, properties: &[PropertyView]) -> String 
     table(page, &columns, &rows)
 }
 
-fn standing(property: &PropertyView) -> &'static str {
+fn status(property: &PropertyView) -> &'static str {
     match (property.read_only, property.is_default) {
         (true, _) => "read only",
         (false, true) => "default",
@@ -37,7 +37,7 @@ fn value_text(value: &Json, unit: Option<&str>) -> String {
         Json::Null => String::new(),
         Json::String(text) => text.clone(),
         Json::Array(items) => items.iter().filter_map(Json::as_str).collect::<Vec<_>>().join(", "),
-        Json::Number(number) if unit == Some("FILETIME") => show_file_time(number.as_u64().unwrap_or_default()),
+        Json::Number(number) if unit == Some("FILETIME") => display_file_time(number.as_u64().unwrap_or_default()),
         Json::Number(number) if number.as_u64() == Some(u64::from(u32::MAX)) => "0xFFFFFFFF".to_owned(),
         other => format!("{other} {}", unit.unwrap_or_default()).trim_end().to_owned(),
     }

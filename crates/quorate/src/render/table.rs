@@ -19,7 +19,7 @@ pub(crate) struct Page {
 
 /// How a column gives way when the page is too narrow.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Kind {
+enum ColumnKind {
     /// Numbers and fixed words: keeps its width.
     Fixed,
     /// Names: broken into lines.
@@ -33,24 +33,24 @@ enum Kind {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Column {
     title: &'static str,
-    kind: Kind,
+    kind: ColumnKind,
 }
 
 impl Column {
     pub(crate) fn fixed(title: &'static str) -> Column {
-        Column { title, kind: Kind::Fixed }
+        Column { title, kind: ColumnKind::Fixed }
     }
 
     pub(crate) fn name(title: &'static str) -> Column {
-        Column { title, kind: Kind::Name }
+        Column { title, kind: ColumnKind::Name }
     }
 
     pub(crate) fn text(title: &'static str) -> Column {
-        Column { title, kind: Kind::Text }
+        Column { title, kind: ColumnKind::Text }
     }
 
     pub(crate) fn cause(title: &'static str) -> Column {
-        Column { title, kind: Kind::Cause }
+        Column { title, kind: ColumnKind::Cause }
     }
 }
 
@@ -95,14 +95,14 @@ pub(crate) fn table(page: &Page, columns: &[Column], rows: &[Vec<Cell>]) -> Stri
 }
 
 /// Names of facts on the left, facts on the right; long ones go on below themselves.
-pub(crate) fn facts(page: &Page, facts: &[(&str, Cell)]) -> String {
+pub(crate) fn key_values(page: &Page, key_values: &[(&str, Cell)]) -> String {
     let columns = [Column::fixed(""), Column::name("")];
-    let rows: Vec<Vec<Cell>> = facts.iter().map(|(name, fact)| vec![Cell::new(name), fact.clone()]).collect();
+    let rows: Vec<Vec<Cell>> = key_values.iter().map(|(name, value)| vec![Cell::new(name), value.clone()]).collect();
     let rows: Vec<&[Cell]> = rows.iter().map(Vec::as_slice).collect();
     draw(page, &columns, &rows, false)
 }
 
-fn draw(page: &Page, columns: &[Column], rows: &[&[Cell]], titled: bool) -> String {
+fn draw(page: &Page, columns: &[Column], rows: &[&[Cell]], has_header: bool) -> String {
     let Some(page_columns) = page.columns else { return draw_lines(rows) };
     let widths = plan_widths(page_columns, columns, rows);
     let mut table = comfy_table::Table::new();
@@ -116,11 +116,11 @@ fn draw(page: &Page, columns: &[Column], rows: &[&[Cell]], titled: bool) -> Stri
     for (number, row) in rows.iter().enumerate() {
         let cells = row.iter().enumerate().map(|(index, cell)| {
             let drawn = comfy_table::Cell::new(match columns[index].kind {
-                Kind::Text => text::cut(&cell.text, widths[index]),
+                ColumnKind::Text => text::truncate(&cell.text, widths[index]),
                 _ => cell.text.clone(),
             });
             let drawn = cell.colour.map_or(drawn.clone(), |colour| drawn.fg(colour));
-            if titled && number == 0 { drawn.add_attribute(Attribute::Bold) } else { drawn }
+            if has_header && number == 0 { drawn.add_attribute(Attribute::Bold) } else { drawn }
         });
         table.add_row(cells);
     }
@@ -157,25 +157,25 @@ fn natural_widths(columns: usize, rows: &[&[Cell]]) -> Vec<usize> {
 fn plan_widths(page_columns: usize, columns: &[Column], rows: &[&[Cell]]) -> Vec<usize> {
     let natural = natural_widths(columns.len(), rows);
     let available = page_columns.saturating_sub(GAP * columns.len().saturating_sub(1));
-    let least = |index: usize| match columns[index].kind {
-        Kind::Fixed => natural[index],
-        Kind::Name => natural[index].min(columns[index].title.len().max(8)),
-        Kind::Text | Kind::Cause => natural[index].min(TEXT_COLUMNS_MIN),
+    let min_width = |index: usize| match columns[index].kind {
+        ColumnKind::Fixed => natural[index],
+        ColumnKind::Name => natural[index].min(columns[index].title.len().max(8)),
+        ColumnKind::Text | ColumnKind::Cause => natural[index].min(TEXT_COLUMNS_MIN),
     };
     let mut widths = natural.clone();
-    for kind in [Kind::Text, Kind::Cause, Kind::Name] {
-        narrow(&mut widths, available, |index| (columns[index].kind == kind).then(|| least(index)));
+    for kind in [ColumnKind::Text, ColumnKind::Cause, ColumnKind::Name] {
+        shrink(&mut widths, available, |index| (columns[index].kind == kind).then(|| min_width(index)));
     }
-    narrow(&mut widths, available, |_| Some(1));
+    shrink(&mut widths, available, |_| Some(1));
     widths
 }
 
 /// Takes columns from the widest that may still give one, until the sum fits or none can.
-fn narrow(widths: &mut [usize], available: usize, least: impl Fn(usize) -> Option<usize>) {
+fn shrink(widths: &mut [usize], available: usize, min_width: impl Fn(usize) -> Option<usize>) {
     let mut sum: usize = widths.iter().sum();
     while sum > available {
         let widest = (0..widths.len())
-            .filter(|index| least(*index).is_some_and(|least| widths[*index] > least))
+            .filter(|index| min_width(*index).is_some_and(|min_width| widths[*index] > min_width))
             .max_by_key(|index| widths[*index]);
         let Some(widest) = widest else { return };
         widths[widest] -= 1;

@@ -192,7 +192,7 @@ fn a_plan_says_who_moves_and_who_stops_and_how_to_do_it() {
     ];
     let plan = wire::PlanView { groups, at_rest: true, duration_ms: Some(12_300), ..wire::PlanView::default() };
     let view = PlanView::new(plan, &client::AccountNames::default());
-    let text = plan_page(&PAGE, &view.done_by("quorate node drain n1 --if-unchanged 7-a".into(), "7-a".into()));
+    let text = plan_page(&PAGE, &view.with_command("quorate node drain n1 --if-unchanged 7-a".into(), "7-a".into()));
     check_width(&text);
     let expected = [
         "after 2 s  350 ms",

@@ -25,7 +25,7 @@ pub(super) fn printable(text: &str) -> Cow<'_, str> {
 }
 
 /// A length of time as users wait: `350 ms`, `12 s`, `25 min`, `7 h`. Longer times need no small units.
-pub(super) fn length(ms: u64) -> String {
+pub(super) fn format_duration(ms: u64) -> String {
     const UNITS: [(u64, u64, &str); 3] = [(36_000_000, 3_600_000, "h"), (600_000, 60_000, "min"), (1_000, 1_000, "s")];
     match UNITS.into_iter().find(|(from, ..)| ms >= *from) {
         Some((_, unit, name)) => format!("{} {name}", ms.div_ceil(unit)),
@@ -40,20 +40,20 @@ fn is_unprintable(character: char) -> bool {
 }
 
 /// The text, or as much of it as fits before `…`.
-pub(super) fn cut(text: &str, columns: usize) -> String {
+pub(super) fn truncate(text: &str, columns: usize) -> String {
     if width(text) <= columns {
         return text.to_owned();
     }
-    let mut kept = String::new();
+    let mut prefix = String::new();
     let mut used = 0;
     for character in text.chars() {
         used += character.width().unwrap_or(0);
         if used + 1 > columns {
             break;
         }
-        kept.push(character);
+        prefix.push(character);
     }
-    kept.truncate(kept.trim_end().len());
-    kept.push('…');
-    kept
+    prefix.truncate(prefix.trim_end().len());
+    prefix.push('…');
+    prefix
 }

@@ -1,14 +1,14 @@
 //! A file server: a File Share for each folder.
 
-use super::{Plan, Planned, clients, set, with_typed};
-use crate::args::role::{FileServer, Protocol};
-use crate::args::set::Assignment;
-use crate::failure::Failure;
+use super::{PlannedResource, RolePlan, assignment, client_access, with_overrides};
+use crate::args::properties::Assignment;
+use crate::args::workloads::role::{FileServer, Protocol};
+use crate::exit_status::Failure;
 use model::fold;
 use resource_types::{FILE_SHARE_ADDRESSES, check_share_name};
 use std::path::Path;
 
-pub(super) fn add(plan: &mut Plan, server: &FileServer, disk: Option<usize>) -> Result<(), Failure> {
+pub(super) fn add(plan: &mut RolePlan, server: &FileServer, disk: Option<usize>) -> Result<(), Failure> {
     let has_addresses = |set: &Assignment| fold::equals(&set.name, FILE_SHARE_ADDRESSES);
     if server.protocol == Protocol::Smb
         && server.clients.address.is_empty()
@@ -17,47 +17,47 @@ pub(super) fn add(plan: &mut Plan, server: &FileServer, disk: Option<usize>) -> 
         let message = "clients find a file server by its address, as --address 10.0.0.90";
         return Err(Failure::usage(message).next("quorate role create file-server --help"));
     }
-    let found = clients::add(plan, &server.clients);
+    let access_point = client_access::add(plan, &server.clients);
     let mut shares = Vec::new();
     for share in &server.share {
-        let (name, path) = name_and_path(share)?;
+        let (name, path) = parse_share(share)?;
         if server.protocol == Protocol::Smb {
             check_share_name(&name).map_err(Failure::usage)?;
         }
-        let properties = with_typed(properties(server, &name, path), &server.role.properties);
-        let mut resource = Planned::new(format!("{}-{name}", plan.group), "File Share", properties);
+        let properties = with_overrides(properties(server, &name, path), &server.role.properties);
+        let mut resource = PlannedResource::new(format!("{}-{name}", plan.group), "File Share", properties);
         if server.protocol == Protocol::Smb {
-            resource.needs = found.needs();
+            resource.dependencies = access_point.dependencies();
         }
-        resource.needs.extend(disk.map(|disk| vec![disk]));
+        resource.dependencies.extend(disk.map(|disk| vec![disk]));
         shares.push(plan.add(resource));
     }
     if server.protocol == Protocol::Nfs {
         // A client that finds the address and not the export gets an error, where it should wait.
-        for address in found.addresses {
-            plan.resources[address].needs = shares.iter().map(|share| vec![*share]).collect();
+        for address in access_point.addresses {
+            plan.resources[address].dependencies = shares.iter().map(|share| vec![*share]).collect();
         }
     }
     Ok(())
 }
 
 fn properties(server: &FileServer, name: &str, path: &str) -> Vec<Assignment> {
-    let mut properties = vec![set("ShareName", name), set("Path", path)];
+    let mut properties = vec![assignment("ShareName", name), assignment("Path", path)];
     if server.protocol == Protocol::Nfs {
-        properties.push(set("Protocol", "NFS"));
+        properties.push(assignment("Protocol", "NFS"));
     }
     if !server.client.is_empty() {
-        properties.push(set("Clients", &server.client.join(",")));
+        properties.push(assignment("Clients", &server.client.join(",")));
     }
     if let (Some(mount), Protocol::Smb) = (&server.role.mount, server.protocol) {
         let state = Path::new(mount).join(".samba");
-        properties.push(set("StateDirectory", &state.display().to_string()));
+        properties.push(assignment("StateDirectory", &state.display().to_string()));
     }
     properties
 }
 
 /// `Data=/srv/data`, or `/srv/data` alone.
-fn name_and_path(share: &str) -> Result<(String, &str), Failure> {
+fn parse_share(share: &str) -> Result<(String, &str), Failure> {
     let (name, path) = match share.split_once('=') {
         Some((name, path)) if !name.contains('/') => (Some(name.to_owned()), path),
         _ => (None, share),

@@ -1,20 +1,21 @@
 //! From the typed words to the objects.
 
 use super::*;
-use crate::args::{Cli, Command, role::RoleCommand};
+use crate::args::workloads::role::RoleCommand;
+use crate::args::{Cli, Command};
 use clap::Parser;
 
-fn planned(words: &[&str]) -> Result<Plan, Failure> {
-    let all = [&["quorate", "role", "create"], words].concat();
-    let cli = Cli::try_parse_from(all).unwrap_or_else(|error| panic!("{words:?}: {error}"));
+fn planned(args: &[&str]) -> Result<RolePlan, Failure> {
+    let all = [&["quorate", "role", "create"], args].concat();
+    let cli = Cli::try_parse_from(all).unwrap_or_else(|error| panic!("{args:?}: {error}"));
     let Command::Role(RoleCommand::Create(kind)) = cli.command else { panic!("it is another command") };
     plan(&kind)
 }
 
 /// `NAME: TYPE PROPERTY=VALUE ... after EXPRESSION`
-fn lines(words: &[&str]) -> Vec<String> {
-    let plan = planned(words).unwrap();
-    let line = |resource: &Planned| {
+fn lines(args: &[&str]) -> Vec<String> {
+    let plan = planned(args).unwrap();
+    let line = |resource: &PlannedResource| {
         let text = |set: &Assignment| format!(" {}={}", set.name, set.text.as_deref().unwrap_or("?"));
         let properties: String = resource.properties.iter().map(text).collect();
         let after = plan.expression(resource, |index| plan.resources[index].name.clone());
@@ -25,20 +26,20 @@ fn lines(words: &[&str]) -> Vec<String> {
 }
 
 #[test]
-fn an_application_stands_on_its_address() {
-    let words = ["application", "Web", "--command", "python3 -m http.server 80", "--address", "10.0.0.80"];
+fn application_depends_on_its_address() {
+    let args = ["application", "Web", "--command", "python3 -m http.server 80", "--address", "10.0.0.80"];
     let expected = [
         "Web-address: IP Address Address=10.0.0.80",
         "Web: Generic Application CommandLine=python3 -m http.server 80 CurrentDirectory= after [Web-address]",
     ];
-    assert_eq!(lines(&words), expected);
+    assert_eq!(lines(&args), expected);
     let alone = ["application", "Web", "--command", "x", "User=www-data", "currentdirectory=/srv"];
     assert_eq!(lines(&alone), ["Web: Generic Application CommandLine=x User=www-data currentdirectory=/srv"]);
 }
 
 #[test]
-fn one_of_several_addresses_is_enough() {
-    let words = [
+fn network_name_depends_on_any_one_address() {
+    let args = [
         "service",
         "nginx",
         "--address",
@@ -59,11 +60,11 @@ fn one_of_several_addresses_is_enough() {
         "nginx-name: Network Name Name=web after ([nginx-address-1] or [nginx-address-2])",
         "nginx: Generic Service ServiceName=nginx after [nginx-name] and [nginx-disk]",
     ];
-    assert_eq!(lines(&words), expected);
+    assert_eq!(lines(&args), expected);
 }
 
 #[test]
-fn the_other_kinds_of_one_resource() {
+fn script_container_and_vm_have_one_resource() {
     assert_eq!(lines(&["script", "Time", "--script", "/x"]), ["Time: Generic Script ScriptFilepath=/x"]);
     assert_eq!(
         lines(&["container", "Cache", "--image", "redis:7", "Options=--publish 6379:6379"]),
@@ -76,7 +77,7 @@ fn the_other_kinds_of_one_resource() {
 }
 
 #[test]
-fn a_database_is_found_by_the_version_of_its_data() {
+fn database_binaries_match_the_data_version() {
     let plan = planned(&["database", "DB", "--data", "/srv/pg", "--address", "10.0.0.50"]).unwrap();
     let server = plan.resources.last().unwrap();
     let property = |name: &str| {
@@ -93,7 +94,7 @@ fn a_database_is_found_by_the_version_of_its_data() {
 }
 
 #[test]
-fn shares_of_smb_stand_on_the_address_and_the_address_on_those_of_nfs() {
+fn share_dependency_order_differs_for_smb_and_nfs() {
     let smb = ["file-server", "Files", "--address", "10.0.0.90", "--share", "Data=/srv/data", "--share", "/srv/old"];
     let expected = [
         "Files-address: IP Address Address=10.0.0.90",
@@ -116,8 +117,8 @@ fn shares_of_smb_stand_on_the_address_and_the_address_on_those_of_nfs() {
 }
 
 #[test]
-fn what_a_role_cannot_do_without_is_asked_for() {
-    for words in [
+fn missing_or_invalid_arguments_are_refused() {
+    for args in [
         &["application", "Web"][..],
         &["database", "DB"],
         &["file-server", "Files"],
@@ -130,7 +131,7 @@ fn what_a_role_cannot_do_without_is_asked_for() {
         &["application", "Web", "--command", " "],
         &["database", "DB", "--data", "data"],
     ] {
-        let all = [&["quorate", "role", "create"], words].concat();
-        assert!(Cli::try_parse_from(all).is_err(), "{words:?}");
+        let all = [&["quorate", "role", "create"], args].concat();
+        assert!(Cli::try_parse_from(all).is_err(), "{args:?}");
     }
 }

@@ -1,37 +1,37 @@
 //! The life of an OCF agent.
 
-use super::{Act, Contract, Expected, Step, step};
-use crate::failure::Failure;
+use super::{Contract, Expected, StepAction, TestStep, step};
+use crate::exit_status::Failure;
 use model::Win32Code;
-use ocf::{Definition, Unreadable, check_allowed, read};
+use ocf::{AgentMetadata, MetadataError, check_allowed, read_metadata};
 use resource_types::ocf::{
-    ActionVariables, AgentName, NOT_RUNNING, SUCCESS, action_variables, agent_variables, in_words, parameter_variables,
-    runs, version_file,
+    ActionVariables, AgentName, NOT_RUNNING, SUCCESS, action_variables, agent_variables, describe_status, is_running,
+    parameter_variables, version_file,
 };
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// Where the agent gives none.
-const LIMIT: Duration = Duration::from_secs(60);
-const LIST: &str = "quorate resource-type list --agents";
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(60);
+const LIST_COMMAND: &str = "quorate resource-type list --agents";
 
 pub(super) struct Agent {
     name: AgentName,
     path: PathBuf,
-    definition: Definition,
+    definition: AgentMetadata,
     parameters: Vec<(String, String)>,
 }
 
 impl Agent {
     pub(super) fn new(type_name: &str, parameters: Vec<(String, String)>) -> Result<Agent, Failure> {
-        let refused = |code, message: String| Failure::refused(code, message).next(LIST);
+        let refused = |code, message: String| Failure::refused(code, message).next(LIST_COMMAND);
         let name = AgentName::parse(type_name).map_err(|why| refused(Win32Code::ERROR_INVALID_NAME, why))?;
         let path = name.path();
-        let definition = read(&name).map_err(|why| match why {
-            Unreadable::NotInstalled => {
+        let definition = read_metadata(&name).map_err(|why| match why {
+            MetadataError::NotInstalled => {
                 refused(Win32Code::ERROR_FILE_NOT_FOUND, format!("There is no file {}", path.display()))
             }
-            Unreadable::Broken(why) => refused(Win32Code::ERROR_INVALID_DATA, why),
+            MetadataError::Invalid(why) => refused(Win32Code::ERROR_INVALID_DATA, why),
         })?;
         check_allowed(&name, &definition).map_err(|why| refused(Win32Code::ERROR_NOT_SUPPORTED, why.why))?;
         let is_known = |name: &str| definition.parameters.iter().any(|parameter| parameter.name == name);
@@ -42,14 +42,14 @@ impl Agent {
     }
 }
 
-const PARAMETERS: &str =
+const ADVICE_PARAMETERS: &str =
     "set what it asks for: PARAMETER=VALUE after its name. Where it starts all the same, the cluster starts it too";
-const WHEN_STOPPED: &str =
+const ADVICE_IDEMPOTENT_STOP: &str =
     "answer 0 when there is nothing to stop: a cluster that hears anything else starts it nowhere";
-const SEES_NOTHING: &str = "answer 7 (not running) when nothing runs: anything else counts as a failure";
+const ADVICE_NOT_RUNNING: &str = "answer 7 (not running) when nothing runs: anything else counts as a failure";
 
 impl Contract for Agent {
-    fn steps(&self) -> Vec<Step> {
+    fn steps(&self) -> Vec<TestStep> {
         let mut steps = vec![
             step(
                 "is not running yet",
@@ -57,23 +57,23 @@ impl Contract for Agent {
                 Expected::Stopped,
                 "stop the service first, and keep others from starting it: the test would end it",
             )
-            .needed(),
-            step("stops what was never started", "stop", Expected::Done, WHEN_STOPPED),
-            step("starts", "start", Expected::Done, "set what it asks for: PARAMETER=VALUE after its name").needed(),
+            .required(),
+            step("stops what was never started", "stop", Expected::Done, ADVICE_IDEMPOTENT_STOP),
+            step("starts", "start", Expected::Done, "set what it asks for: PARAMETER=VALUE after its name").required(),
             step("is checked while it runs", "monitor", Expected::Running, "answer 0 as soon as `start` has returned"),
             step("is started while it runs", "start", Expected::Done, "answer 0 when it runs already"),
             step("stops", "stop", Expected::Done, "answer 0 only when nothing of it is left, and wait until then"),
-            step("is checked when it has stopped", "monitor", Expected::Stopped, SEES_NOTHING),
-            step("stops again", "stop", Expected::Done, WHEN_STOPPED),
+            step("is checked when it has stopped", "monitor", Expected::Stopped, ADVICE_NOT_RUNNING),
+            step("stops again", "stop", Expected::Done, ADVICE_IDEMPOTENT_STOP),
             step(
                 "starts again",
                 "start",
                 Expected::Done,
                 "remove what an earlier run has left, such as a file with its process id",
             ),
-            Step { act: Act::Kill, ..step("is killed", "", Expected::Done, "") },
-            step("is checked when it was killed", "monitor", Expected::Dead, SEES_NOTHING).after_kill(),
-            step("stops what is left", "stop", Expected::Done, WHEN_STOPPED),
+            TestStep { action: StepAction::Kill, ..step("is killed", "", Expected::Done, "") },
+            step("is checked when it was killed", "monitor", Expected::Dead, ADVICE_NOT_RUNNING).after_kill(),
+            step("stops what is left", "stop", Expected::Done, ADVICE_IDEMPOTENT_STOP),
             step(
                 "starts after that",
                 "start",
@@ -94,7 +94,7 @@ impl Contract for Agent {
             ),
         ];
         if self.definition.has_action("validate-all") {
-            steps.insert(0, step("checks its parameters", "validate-all", Expected::Done, PARAMETERS));
+            steps.insert(0, step("checks its parameters", "validate-all", Expected::Done, ADVICE_PARAMETERS));
         }
         steps
     }
@@ -104,28 +104,28 @@ impl Contract for Agent {
     }
 
     fn variables(&self, call: &str) -> Vec<(String, String)> {
-        let told = ActionVariables { limit: self.limit(call), interval: Duration::ZERO, depth: 0 };
+        let action = ActionVariables { timeout: self.timeout(call), interval: Duration::ZERO, depth: 0 };
         let version = version_file(&self.name, &self.parameters).and_then(|file| std::fs::read_to_string(file).ok());
         let parameters = parameter_variables(self.parameters.clone(), version.as_deref());
-        let own = [agent_variables(&self.name, "quorate-test"), action_variables(call, &told)].concat();
-        own.into_iter().chain(parameters).collect()
+        let standard = [agent_variables(&self.name, "quorate-test"), action_variables(call, &action)].concat();
+        standard.into_iter().chain(parameters).collect()
     }
 
-    fn limit(&self, call: &str) -> Duration {
-        self.definition.timeout(&[call]).unwrap_or(LIMIT)
+    fn timeout(&self, call: &str) -> Duration {
+        self.definition.timeout(&[call]).unwrap_or(DEFAULT_TIMEOUT)
     }
 
-    fn fits(&self, expected: Expected, status: i32) -> bool {
+    fn matches(&self, expected: Expected, status: i32) -> bool {
         match expected {
             Expected::Done => status == SUCCESS,
-            Expected::Running => runs(status),
+            Expected::Running => is_running(status),
             Expected::Stopped => status == NOT_RUNNING,
-            Expected::Dead => !runs(status),
+            Expected::Dead => !is_running(status),
             Expected::Refused => status != SUCCESS,
         }
     }
 
-    fn in_words(&self, expected: Expected) -> &'static str {
+    fn describe_expected(&self, expected: Expected) -> &'static str {
         match expected {
             Expected::Done | Expected::Running => "0 (success)",
             Expected::Stopped | Expected::Dead => "7 (not running)",
@@ -133,11 +133,11 @@ impl Contract for Agent {
         }
     }
 
-    fn status_in_words(&self, status: i32) -> String {
-        in_words(status)
+    fn describe_status(&self, status: i32) -> String {
+        describe_status(status)
     }
 
-    fn last_call(&self) -> &'static str {
+    fn cleanup_call(&self) -> &'static str {
         "stop"
     }
 }

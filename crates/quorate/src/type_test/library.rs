@@ -1,34 +1,34 @@
 //! The life of a resource library. It has its properties from a cluster, and is called by a resource host: so there is a cluster of one node for the test,
 //! which goes with it. Each step is a command as a user gives it, or a fault.
 
-use super::remains::{is_alive, kill, running};
-use super::stage::Stage;
-use super::{StepView, interruption, told};
-use crate::failure::Failure;
+use super::leftovers::{is_alive, kill, library_processes};
+use super::test_cluster::TestCluster;
+use super::{StepView, format_step, interruption};
+use crate::exit_status::Failure;
 use crate::output::Output;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 /// How often the library is asked whether its resource is alive.
-const CHECKS_MS: u32 = 200;
+const CHECK_INTERVAL_MS: u32 = 200;
 /// Enough for both checks to be made several times.
-const CHECKED: Duration = Duration::from_secs(2);
+const STAY_ONLINE_DURATION: Duration = Duration::from_secs(2);
 /// After a fault: checks, the pause before a restart, and the start itself.
-const RECOVERY: Duration = Duration::from_secs(60);
-const LOOK_AGAIN: Duration = Duration::from_millis(50);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 const RESOURCE: &str = "Tested";
 /// The cluster restarts it only after a fault of the test. Otherwise a restart would hide a failure, or delay its report.
 const NO_RESTART: &str = "RestartAction=0";
 const RESTART: &str = "RestartAction=1";
 
-enum Act {
+enum LibraryAction {
     /// A command about the resource.
-    Ask(&'static str),
+    Command(&'static str),
     /// It is online until both checks were made often.
-    Stay,
+    StayOnline,
     /// None of the programs that it had started is there.
-    LeavesNothing,
+    CheckNoLeftovers,
     /// Kills the process that the library runs in.
     KillProcess,
     /// Kills the programs that it has started.
@@ -37,77 +37,92 @@ enum Act {
     Fail,
 }
 
-struct Step {
-    what: &'static str,
-    act: Act,
+struct LibraryStep {
+    name: &'static str,
+    action: LibraryAction,
     expected: &'static str,
     advice: &'static str,
 }
 
 const ONLINE: &str = "Online";
 const OFFLINE: &str = "Offline";
-const AGAIN: &str = "Online again";
-const ENDS: &str = "end all that it has started, and report Offline only then";
+const ONLINE_AGAIN: &str = "Online again";
+const ADVICE_STOP: &str = "end all that it has started, and report Offline only then";
 
-const STEPS: &[Step] = &[
-    Step {
-        what: "starts",
-        act: Act::Ask("online"),
+const STEPS: &[LibraryStep] = &[
+    LibraryStep {
+        name: "starts",
+        action: LibraryAction::Command("online"),
         expected: ONLINE,
         advice: "set what it asks for: PROPERTY=VALUE after the file; and give the name that its Startup knows: --name TYPE",
     },
-    Step {
-        what: "is checked while it runs",
-        act: Act::Stay,
+    LibraryStep {
+        name: "is checked while it runs",
+        action: LibraryAction::StayOnline,
         expected: ONLINE,
         advice: "answer TRUE to LooksAlive and IsAlive as soon as Online is reported, and as long as it works",
     },
-    Step { what: "stops", act: Act::Ask("offline"), expected: OFFLINE, advice: ENDS },
-    Step { what: "has stopped", act: Act::LeavesNothing, expected: "nothing is left", advice: ENDS },
-    Step {
-        what: "starts again",
-        act: Act::Ask("online"),
+    LibraryStep { name: "stops", action: LibraryAction::Command("offline"), expected: OFFLINE, advice: ADVICE_STOP },
+    LibraryStep {
+        name: "has stopped",
+        action: LibraryAction::CheckNoLeftovers,
+        expected: "nothing is left",
+        advice: ADVICE_STOP,
+    },
+    LibraryStep {
+        name: "starts again",
+        action: LibraryAction::Command("online"),
         expected: ONLINE,
         advice: "have Offline leave the resource as Open did: the same process starts it again",
     },
-    Step {
-        what: "has its process killed",
-        act: Act::KillProcess,
-        expected: AGAIN,
+    LibraryStep {
+        name: "has its process killed",
+        action: LibraryAction::KillProcess,
+        expected: ONLINE_AGAIN,
         advice: "start whatever a killed process has left behind: files, ports that are still in use",
     },
-    Step {
-        what: "has its programs killed",
-        act: Act::KillPrograms,
-        expected: AGAIN,
+    LibraryStep {
+        name: "has its programs killed",
+        action: LibraryAction::KillPrograms,
+        expected: ONLINE_AGAIN,
         advice: "answer FALSE to LooksAlive or IsAlive when they are gone, or give Online an event that says so",
     },
-    Step {
-        what: "is ended at once",
-        act: Act::Fail,
-        expected: AGAIN,
+    LibraryStep {
+        name: "is ended at once",
+        action: LibraryAction::Fail,
+        expected: ONLINE_AGAIN,
         advice: "have Terminate end everything, also while Online or Offline is at work",
     },
-    Step { what: "stops at last", act: Act::Ask("offline"), expected: OFFLINE, advice: ENDS },
-    Step { what: "is deleted", act: Act::Ask("delete"), expected: "deleted", advice: "return from Close" },
+    LibraryStep {
+        name: "stops at last",
+        action: LibraryAction::Command("offline"),
+        expected: OFFLINE,
+        advice: ADVICE_STOP,
+    },
+    LibraryStep {
+        name: "is deleted",
+        action: LibraryAction::Command("delete"),
+        expected: "deleted",
+        advice: "return from Close",
+    },
 ];
 
 /// How many steps went wrong.
-pub(super) fn live(
+pub(super) fn run_steps(
     path: &str,
     type_name: Option<&str>,
     properties: &[(String, String)],
     output: &Output,
 ) -> Result<usize, Failure> {
-    let file = std::fs::canonicalize(path).map_err(|error| Failure::file(format!("{path} cannot be read"), &error))?;
-    let type_name = type_name.map_or_else(|| name_of(&file), str::to_owned);
-    let stage = Stage::begin()?;
-    make(&stage, &file, &type_name, properties)?;
-    let (mut wrong, mut programs) = (0, Vec::new());
+    let file = std::fs::canonicalize(path).map_err(|error| Failure::io(format!("{path} cannot be read"), &error))?;
+    let type_name = type_name.map_or_else(|| type_name_of(&file), str::to_owned);
+    let cluster = TestCluster::create()?;
+    create_resource(&cluster, &file, &type_name, properties)?;
+    let (mut failures, mut programs) = (0, Vec::new());
     for (number, step) in STEPS.iter().enumerate() {
-        let begun = Instant::now();
-        let came = take(&stage, step, &mut programs);
-        if interruption::has_come() {
+        let started_at = Instant::now();
+        let came = run_step(&cluster, step, &mut programs);
+        if interruption::is_interrupted() {
             break;
         }
         let (good, came) = match came {
@@ -115,90 +130,99 @@ pub(super) fn live(
             Err(came) => (false, came),
         };
         let view = StepView {
-            step: step.what,
-            call: match step.act {
-                Act::Ask(verb) => Some(verb),
+            step: step.name,
+            call: match step.action {
+                LibraryAction::Command(verb) => Some(verb),
                 _ => None,
             },
             good,
             expected: step.expected,
             came,
-            took_ms: begun.elapsed().as_millis() as u64,
-            said: if good { None } else { stage.last_words(RESOURCE) },
+            took_ms: started_at.elapsed().as_millis() as u64,
+            said: if good { None } else { cluster.last_log_line(RESOURCE) },
             advice: (!good).then_some(step.advice),
         };
-        output.stream_item(&view, |_| told(&view));
-        wrong += usize::from(!good);
+        output.stream_item(&view, |_| format_step(&view));
+        failures += usize::from(!good);
         // Without a first start the others say nothing.
         if !good && number == 0 {
             break;
         }
     }
-    Ok(wrong)
+    Ok(failures)
 }
 
 /// `libgreeter.so` has the type `greeter`; libraries compare it without regard to case.
-fn name_of(file: &Path) -> String {
+fn type_name_of(file: &Path) -> String {
     let stem = file.file_stem().unwrap_or_default().to_string_lossy();
     stem.strip_prefix("lib").unwrap_or(&stem).to_owned()
 }
 
-fn make(stage: &Stage, file: &Path, type_name: &str, properties: &[(String, String)]) -> Result<(), Failure> {
-    let (file, checks) = (file.display().to_string(), CHECKS_MS.to_string());
+fn create_resource(
+    cluster: &TestCluster,
+    file: &Path,
+    type_name: &str,
+    properties: &[(String, String)],
+) -> Result<(), Failure> {
+    let (file, checks) = (file.display().to_string(), CHECK_INTERVAL_MS.to_string());
     let create = ["resource-type", "create", type_name, "--dll-name", &file];
-    stage.need(&[&create[..], &["--looks-alive-ms", &checks, "--is-alive-ms", &checks]].concat())?;
-    stage.need(&["resource", "create", RESOURCE, "--group", Stage::GROUP, "--type", type_name])?;
-    stage.need(&["resource", "set", RESOURCE, NO_RESTART, "RestartThreshold=1000", "RestartDelay=0"])?;
+    cluster.require(&[&create[..], &["--looks-alive-ms", &checks, "--is-alive-ms", &checks]].concat())?;
+    cluster.require(&["resource", "create", RESOURCE, "--group", TestCluster::GROUP, "--type", type_name])?;
+    cluster.require(&["resource", "set", RESOURCE, NO_RESTART, "RestartThreshold=1000", "RestartDelay=0"])?;
     if properties.is_empty() {
         return Ok(());
     }
     let set: Vec<String> = properties.iter().map(|(name, value)| format!("{name}={value}")).collect();
     let set = ["resource", "set", RESOURCE, "--private"].into_iter().chain(set.iter().map(String::as_str));
-    stage.need(&set.collect::<Vec<_>>())
+    cluster.require(&set.collect::<Vec<_>>())
 }
 
 /// What came: good, or not. `programs` are those that it has started.
-fn take(stage: &Stage, step: &Step, programs: &mut Vec<i32>) -> Result<String, String> {
-    match step.act {
-        Act::Ask(verb) => {
-            *programs = running().programs;
-            stage.ask(&["resource", verb, RESOURCE]).map(|()| step.expected.to_owned())
+fn run_step(cluster: &TestCluster, step: &LibraryStep, programs: &mut Vec<i32>) -> Result<String, String> {
+    match step.action {
+        LibraryAction::Command(verb) => {
+            *programs = library_processes().programs;
+            cluster.try_run(&["resource", verb, RESOURCE]).map(|()| step.expected.to_owned())
         }
-        Act::Stay => {
-            let (first, begun) = (stage.start(RESOURCE), Instant::now());
-            while begun.elapsed() < CHECKED {
-                if stage.start(RESOURCE) != first || first.is_none() {
+        LibraryAction::StayOnline => {
+            let (first, started_at) = (cluster.online_attempt(RESOURCE), Instant::now());
+            while started_at.elapsed() < STAY_ONLINE_DURATION {
+                if cluster.online_attempt(RESOURCE) != first || first.is_none() {
                     return Err("it has failed".to_owned());
                 }
-                std::thread::sleep(LOOK_AGAIN);
+                std::thread::sleep(POLL_INTERVAL);
             }
             Ok(ONLINE.to_owned())
         }
-        Act::LeavesNothing => {
+        LibraryAction::CheckNoLeftovers => {
             let left = programs.iter().filter(|program| is_alive(**program)).count();
             if left == 0 { Ok(step.expected.to_owned()) } else { Err(format!("{left} of its processes run on")) }
         }
-        Act::KillProcess => recovered_after(stage, || kill(&running().libraries)),
-        Act::KillPrograms if running().programs.is_empty() => Ok("it has started none".to_owned()),
-        Act::KillPrograms => recovered_after(stage, || kill(&running().programs)),
-        Act::Fail => recovered_after(stage, || drop(stage.ask(&["resource", "fail", RESOURCE]))),
+        LibraryAction::KillProcess => inject_and_await_recovery(cluster, || kill(&library_processes().libraries)),
+        LibraryAction::KillPrograms if library_processes().programs.is_empty() => Ok("it has started none".to_owned()),
+        LibraryAction::KillPrograms => inject_and_await_recovery(cluster, || kill(&library_processes().programs)),
+        LibraryAction::Fail => {
+            inject_and_await_recovery(cluster, || drop(cluster.try_run(&["resource", "fail", RESOURCE])))
+        }
     }
 }
 
 /// Waits until the resource has been started again, and is online.
-fn recovered_after(stage: &Stage, fault: impl FnOnce()) -> Result<String, String> {
-    stage.ask(&["resource", "set", RESOURCE, RESTART])?;
-    let (before, begun) = (stage.start(RESOURCE), Instant::now());
+fn inject_and_await_recovery(cluster: &TestCluster, fault: impl FnOnce()) -> Result<String, String> {
+    cluster.try_run(&["resource", "set", RESOURCE, RESTART])?;
+    let (before, started_at) = (cluster.online_attempt(RESOURCE), Instant::now());
     fault();
-    let is_back = || stage.start(RESOURCE).is_some_and(|now| Some(now) != before);
+    let is_restarted = || cluster.online_attempt(RESOURCE).is_some_and(|now| Some(now) != before);
     let recovered = loop {
-        match is_back() {
-            true => break Ok(AGAIN.to_owned()),
-            false if begun.elapsed() < RECOVERY && !interruption::has_come() => std::thread::sleep(LOOK_AGAIN),
-            false => break Err(format!("it was not started again within {} s", RECOVERY.as_secs())),
+        match is_restarted() {
+            true => break Ok(ONLINE_AGAIN.to_owned()),
+            false if started_at.elapsed() < RECOVERY_TIMEOUT && !interruption::is_interrupted() => {
+                std::thread::sleep(POLL_INTERVAL)
+            }
+            false => break Err(format!("it was not started again within {} s", RECOVERY_TIMEOUT.as_secs())),
         }
     };
-    stage.ask(&["resource", "set", RESOURCE, NO_RESTART])?;
+    cluster.try_run(&["resource", "set", RESOURCE, NO_RESTART])?;
     recovered
 }
 
@@ -207,9 +231,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_has_the_name_of_its_type() {
+    fn type_name_comes_from_the_file_name() {
         for (file, name) in [("/a/libgreeter.so", "greeter"), ("Warden.so", "Warden"), ("/lib/lib.so", "")] {
-            assert_eq!(name_of(Path::new(file)), name);
+            assert_eq!(type_name_of(Path::new(file)), name);
         }
     }
 }

@@ -5,32 +5,32 @@
 
 mod agent;
 mod interruption;
+mod leftovers;
 mod library;
-mod remains;
 mod script;
-mod stage;
+mod test_cluster;
 
-use crate::args::set::Assignment;
-use crate::failure::{Exit, Failure};
+use crate::args::properties::Assignment;
+use crate::exit_status::{Exit, Failure};
 use crate::output::Output;
 use model::Win32Code;
-use ocf::{Call, Outcome};
-use resource_types::ocf::{AgentName, REASON};
+use ocf::{AgentCall, CallOutput};
+use resource_types::ocf::{AgentName, EXIT_REASON_PREFIX};
 use serde::Serialize;
 use std::path::Path;
 use std::time::Duration;
 
 /// What a resource type promises, and how it is called.
 trait Contract {
-    fn steps(&self) -> Vec<Step>;
+    fn steps(&self) -> Vec<TestStep>;
     fn program(&self) -> &Path;
     fn variables(&self, call: &str) -> Vec<(String, String)>;
-    fn limit(&self, call: &str) -> Duration;
-    fn fits(&self, expected: Expected, status: i32) -> bool;
-    fn in_words(&self, expected: Expected) -> &'static str;
-    fn status_in_words(&self, status: i32) -> String;
+    fn timeout(&self, call: &str) -> Duration;
+    fn matches(&self, expected: Expected, status: i32) -> bool;
+    fn describe_expected(&self, expected: Expected) -> &'static str;
+    fn describe_status(&self, status: i32) -> String;
     /// The call that ends everything of it.
-    fn last_call(&self) -> &'static str;
+    fn cleanup_call(&self) -> &'static str;
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -45,34 +45,34 @@ enum Expected {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Act {
+enum StepAction {
     Call(&'static str),
     /// Kills every process of it.
     Kill,
 }
 
-struct Step {
-    what: &'static str,
-    act: Act,
+struct TestStep {
+    name: &'static str,
+    action: StepAction,
     expected: Expected,
     advice: &'static str,
     /// Without it the others say nothing.
-    is_needed: bool,
+    is_required: bool,
     /// Only when there was something to kill.
     is_after_kill: bool,
 }
 
-const fn step(what: &'static str, call: &'static str, expected: Expected, advice: &'static str) -> Step {
-    Step { what, act: Act::Call(call), expected, advice, is_needed: false, is_after_kill: false }
+const fn step(name: &'static str, call: &'static str, expected: Expected, advice: &'static str) -> TestStep {
+    TestStep { name, action: StepAction::Call(call), expected, advice, is_required: false, is_after_kill: false }
 }
 
-impl Step {
-    const fn needed(self) -> Step {
-        Step { is_needed: true, ..self }
+impl TestStep {
+    const fn required(self) -> TestStep {
+        TestStep { is_required: true, ..self }
     }
 
-    const fn after_kill(self) -> Step {
-        Step { is_after_kill: true, ..self }
+    const fn after_kill(self) -> TestStep {
+        TestStep { is_after_kill: true, ..self }
     }
 }
 
@@ -98,38 +98,38 @@ pub(crate) fn run(
     output: &Output,
 ) -> Result<(), Failure> {
     let parameters = parameters(given)?;
-    let is_library = subject.ends_with(".so") && !AgentName::is_one(subject);
+    let is_library = subject.ends_with(".so") && !AgentName::is_agent_type(subject);
     if type_name.is_some() && !is_library {
         return Err(Failure::usage("--name is for libraries: the name of a script or an agent says which it is"));
     }
-    let contract: Option<Box<dyn Contract>> = if AgentName::is_one(subject) {
+    let contract: Option<Box<dyn Contract>> = if AgentName::is_agent_type(subject) {
         Some(Box::new(agent::Agent::new(subject, parameters.clone())?))
     } else if is_library {
         None
     } else {
         Some(Box::new(script::Script::new(subject, parameters.clone())?))
     };
-    remains::collect().map_err(|error| Failure::file("What it leaves running cannot be followed", &error))?;
+    leftovers::become_subreaper().map_err(|error| Failure::io("What it leaves running cannot be followed", &error))?;
     interruption::watch()?;
-    let output = &output.outlasting_its_reader();
-    let wrong = match contract {
-        Some(contract) => Ok(live(contract.as_ref(), output)),
-        None => library::live(subject, type_name, &parameters, output),
+    let output = &output.ignoring_closed_stdout();
+    let failures = match contract {
+        Some(contract) => Ok(run_steps(contract.as_ref(), output)),
+        None => library::run_steps(subject, type_name, &parameters, output),
     };
-    remains::kill_all();
-    if interruption::has_come() {
+    leftovers::kill_all();
+    if interruption::is_interrupted() {
         let message = format!("The test of {subject} was interrupted, and what it had started is ended");
         return Err(Failure::refused(Win32Code::ERROR_CANCELLED, message));
     }
-    match wrong? {
+    match failures? {
         0 => {
             output.note(&format!("{subject} keeps its promises"));
             Ok(())
         }
-        wrong => {
-            let message = format!("{subject}: {wrong} of the steps went wrong");
+        failures => {
+            let message = format!("{subject}: {failures} of the steps went wrong");
             output.note(&message);
-            Err(Failure { exit: Exit::NotAsWanted, ..Failure::refused(Win32Code::ERROR_RESOURCE_FAILED, message) })
+            Err(Failure { exit: Exit::CheckFailed, ..Failure::refused(Win32Code::ERROR_RESOURCE_FAILED, message) })
         }
     }
 }
@@ -143,46 +143,46 @@ fn parameters(given: &[Assignment]) -> Result<Vec<(String, String)>, Failure> {
 }
 
 /// How many steps went wrong.
-fn live(contract: &dyn Contract, output: &Output) -> usize {
-    let (mut wrong, mut was_killed, mut was_started) = (0, false, false);
+fn run_steps(contract: &dyn Contract, output: &Output) -> usize {
+    let (mut failures, mut was_killed, mut was_started) = (0, false, false);
     for step in &contract.steps() {
         if step.is_after_kill && !was_killed {
             continue;
         }
-        let view = match step.act {
-            Act::Call(call) => take(contract, step, call),
-            Act::Kill => {
-                was_killed = remains::kill_all();
-                killed(step, was_killed)
+        let view = match step.action {
+            StepAction::Call(call) => run_step(contract, step, call),
+            StepAction::Kill => {
+                was_killed = leftovers::kill_all();
+                kill_step_view(step, was_killed)
             }
         };
-        was_started |= matches!(step.act, Act::Call("start" | "online"));
-        if interruption::has_come() {
+        was_started |= matches!(step.action, StepAction::Call("start" | "online"));
+        if interruption::is_interrupted() {
             break;
         }
-        output.stream_item(&view, |_| told(&view));
-        wrong += usize::from(!view.good);
-        if step.is_needed && !view.good {
+        output.stream_item(&view, |_| format_step(&view));
+        failures += usize::from(!view.good);
+        if step.is_required && !view.good {
             break;
         }
     }
     // What ran before the test is not touched.
-    if was_started && (wrong > 0 || interruption::has_come()) {
+    if was_started && (failures > 0 || interruption::is_interrupted()) {
         // Whatever it answers: the user has seen what is wrong.
-        let _ = call(contract, contract.last_call());
+        let _ = call(contract, contract.cleanup_call());
     }
-    wrong
+    failures
 }
 
-fn call(contract: &dyn Contract, argument: &str) -> std::io::Result<Outcome> {
-    let (variables, limit) = (contract.variables(argument), contract.limit(argument));
-    Call { program: contract.program(), argument, variables: &variables, limit, meanwhile: &remains::reap }.run()
+fn call(contract: &dyn Contract, argument: &str) -> std::io::Result<CallOutput> {
+    let (variables, timeout) = (contract.variables(argument), contract.timeout(argument));
+    AgentCall { program: contract.program(), argument, variables: &variables, timeout, on_poll: &leftovers::reap }.run()
 }
 
-fn take(contract: &dyn Contract, step: &Step, argument: &'static str) -> StepView {
-    let expected = contract.in_words(step.expected);
+fn run_step(contract: &dyn Contract, step: &TestStep, argument: &'static str) -> StepView {
+    let expected = contract.describe_expected(step.expected);
     let view = |good, came, took: Duration, said| StepView {
-        step: step.what,
+        step: step.name,
         call: Some(argument),
         good,
         expected,
@@ -196,22 +196,27 @@ fn take(contract: &dyn Contract, step: &Step, argument: &'static str) -> StepVie
         Err(error) => return view(false, error.to_string(), Duration::ZERO, None),
     };
     let said = outcome.stderr.lines().rev().map(str::trim).find(|line| !line.is_empty());
-    let said = said.map(|line| line.strip_prefix(REASON).unwrap_or(line).to_owned());
+    let said = said.map(|line| line.strip_prefix(EXIT_REASON_PREFIX).unwrap_or(line).to_owned());
     match outcome.status {
-        None => {
-            view(false, format!("it did not end within {} s", contract.limit(argument).as_secs()), outcome.took, said)
-        }
+        None => view(
+            false,
+            format!("it did not end within {} s", contract.timeout(argument).as_secs()),
+            outcome.elapsed,
+            said,
+        ),
         Some(status) => match status.code() {
-            Some(code) => view(contract.fits(step.expected, code), contract.status_in_words(code), outcome.took, said),
-            None => view(false, status.to_string(), outcome.took, said),
+            Some(code) => {
+                view(contract.matches(step.expected, code), contract.describe_status(code), outcome.elapsed, said)
+            }
+            None => view(false, status.to_string(), outcome.elapsed, said),
         },
     }
 }
 
-fn killed(step: &Step, was_killed: bool) -> StepView {
+fn kill_step_view(step: &TestStep, was_killed: bool) -> StepView {
     let came = if was_killed { "nothing of it is left" } else { "others run it, so there was nothing to kill" };
     StepView {
-        step: step.what,
+        step: step.name,
         call: None,
         good: true,
         expected: "",
@@ -222,12 +227,15 @@ fn killed(step: &Step, was_killed: bool) -> StepView {
     }
 }
 
-fn told(view: &StepView) -> String {
+fn format_step(view: &StepView) -> String {
     let call = view.call.map_or(String::new(), |call| format!(" ({call})"));
     if view.good {
         return format!("good   {}{call}: {}", view.step, view.came);
     }
-    let said = view.said.as_ref().map_or(String::new(), |said| format!("\n       it said: {said}"));
+    let stderr = view.said.as_ref().map_or(String::new(), |stderr| format!("\n       it said: {stderr}"));
     let advice = view.advice.unwrap_or_default();
-    format!("WRONG  {}{call}: expected {}, came {}{said}\n       to do: {advice}", view.step, view.expected, view.came)
+    format!(
+        "WRONG  {}{call}: expected {}, came {}{stderr}\n       to do: {advice}",
+        view.step, view.expected, view.came
+    )
 }

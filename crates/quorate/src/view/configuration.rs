@@ -1,7 +1,7 @@
 //! `apply`, `diff`, `revert` and `history`.
 
 use client::{AccountNames, Change, Fate};
-use config_file::{Shown, Told, ToldValue};
+use config_file::{DisplayedValue, ObjectDiff, ValueDiff};
 use jiff::Timestamp;
 use model::Win32Code;
 use serde::Serialize;
@@ -24,8 +24,8 @@ pub(crate) struct ConfigurationView {
 }
 
 impl ConfigurationView {
-    pub(crate) fn new(message: impl Into<String>, told: &[Told], left: usize) -> ConfigurationView {
-        let (code, objects) = (Win32Code::ERROR_SUCCESS, told.iter().map(ChangedObjectView::from).collect());
+    pub(crate) fn new(message: impl Into<String>, changed_objects: &[ObjectDiff], left: usize) -> ConfigurationView {
+        let (code, objects) = (Win32Code::ERROR_SUCCESS, changed_objects.iter().map(ChangedObjectView::from).collect());
         let (message, change, to_restart) = (message.into(), None, Vec::new());
         ConfigurationView { code: code.number(), name: code.name(), message, change, objects, to_restart, left }
     }
@@ -59,26 +59,27 @@ pub(crate) struct ChangedValueView {
     pub(crate) text: String,
 }
 
-impl From<&Told> for ChangedObjectView {
-    fn from(told: &Told) -> ChangedObjectView {
+impl From<&ObjectDiff> for ChangedObjectView {
+    fn from(object: &ObjectDiff) -> ChangedObjectView {
         ChangedObjectView {
-            kind: told.kind.replace(' ', "_"),
-            name: told.name.clone(),
-            group: (!told.group.is_empty()).then(|| told.group.clone()),
-            fate: match told.fate {
+            kind: object.kind.replace(' ', "_"),
+            name: object.name.clone(),
+            group: (!object.group.is_empty()).then(|| object.group.clone()),
+            fate: match object.fate {
                 Fate::Changed => "changed",
                 Fate::Made => "made",
                 Fate::Deleted => "deleted",
             },
-            values: told.values.iter().map(|value| ChangedValueView::new(value, told.fate)).collect(),
+            values: object.values.iter().map(|value| ChangedValueView::new(value, object.fate)).collect(),
         }
     }
 }
 
 impl ChangedValueView {
-    fn new(value: &ToldValue, fate: Fate) -> ChangedValueView {
-        let text = |shown: &Option<Shown>| shown.as_ref().map_or("none".to_owned(), |shown| shown.text.clone());
-        let json = |shown: &Option<Shown>| shown.as_ref().map(|shown| shown.json.clone());
+    fn new(value: &ValueDiff, fate: Fate) -> ChangedValueView {
+        let text =
+            |shown: &Option<DisplayedValue>| shown.as_ref().map_or("none".to_owned(), |shown| shown.text.clone());
+        let json = |shown: &Option<DisplayedValue>| shown.as_ref().map(|shown| shown.json.clone());
         ChangedValueView {
             name: value.name.clone(),
             before: json(&value.before),
@@ -108,19 +109,19 @@ pub(crate) struct ChangeView {
 }
 
 impl ChangeView {
-    pub(crate) fn new(change: &Change, told: &[Told], names: &AccountNames) -> ChangeView {
+    pub(crate) fn new(change: &Change, changed_objects: &[ObjectDiff], names: &AccountNames) -> ChangeView {
         let time = i64::try_from(change.wall.0).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
-        let filled = |text: &String| (!text.is_empty()).then(|| text.clone());
+        let non_empty = |text: &String| (!text.is_empty()).then(|| text.clone());
         let requester = change.requester.as_ref();
-        let account = requester.and_then(|requester| filled(&requester.account));
+        let account = requester.and_then(|requester| non_empty(&requester.account));
         ChangeView {
             number: change.number,
             time: time.map(|time| format!("{time:.3}")).unwrap_or_default(),
             account: account.map(|sid| sid.parse().map_or(sid, |sid| names.of(&sid))),
-            machine: requester.and_then(|requester| filled(&requester.machine)),
+            machine: requester.and_then(|requester| non_empty(&requester.machine)),
             reason: change.reason.as_ref().map(ToString::to_string),
             cut: change.is_cut,
-            objects: told.iter().map(ChangedObjectView::from).collect(),
+            objects: changed_objects.iter().map(ChangedObjectView::from).collect(),
         }
     }
 }

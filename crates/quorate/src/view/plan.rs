@@ -1,6 +1,6 @@
 //! `plan`, and every command with `--plan`.
 
-use super::event::{CandidateView, EventView};
+use super::monitoring::event::{CandidateView, EventView};
 use super::text_or_none;
 use client::AccountNames;
 use proto::client as wire;
@@ -75,7 +75,7 @@ impl PlanView {
         }
     }
 
-    pub(crate) fn done_by(self, command: String, token: String) -> PlanView {
+    pub(crate) fn with_command(self, command: String, token: String) -> PlanView {
         PlanView { token: Some(token), command: Some(command), ..self }
     }
 }

@@ -175,7 +175,7 @@ fn field_names_of_explanations_and_plans() {
 }
 
 #[test]
-fn what_is_not_there_is_null_and_numbers_are_numbers() {
+fn absent_values_are_null_and_numbers_are_numeric() {
     let node = serde_json::to_value(NodeView::from(wire::NodeView::default())).unwrap();
     assert!(node["pid"].is_null() && node["version"].is_null());
     let node = wire::NodeView { pid: 42, id: 3, ..wire::NodeView::default() };
@@ -184,7 +184,7 @@ fn what_is_not_there_is_null_and_numbers_are_numbers() {
 }
 
 #[test]
-fn values_keep_their_kind() {
+fn values_keep_their_json_type() {
     use model::Value;
     assert_eq!(value_json(&Value::Dword(5)), serde_json::json!(5));
     assert_eq!(value_json(&Value::MultiSz(vec!["a".into(), "b".into()])), serde_json::json!(["a", "b"]));
@@ -202,16 +202,16 @@ fn field_names_of_name_servers() {
 
 #[test]
 fn field_names_of_changes() {
-    let shown = || Some(::configuration::Shown { text: "1".into(), json: 1.into() });
-    let value = ::configuration::ToldValue { name: "Priority".into(), before: shown(), after: shown() };
-    let told = ::configuration::Told {
+    let shown = || Some(config_file::DisplayedValue { text: "1".into(), json: 1.into() });
+    let value = config_file::ValueDiff { name: "Priority".into(), before: shown(), after: shown() };
+    let object = config_file::ObjectDiff {
         kind: "group set",
         name: "all".into(),
         group: String::new(),
         fate: wire::Fate::Changed,
         values: vec![value],
     };
-    let view = ConfigurationView::new("done", &[told], 0);
+    let view = ConfigurationView::new("done", &[object], 0);
     assert_eq!(names(&view), "change code left message name objects to_restart");
     assert_eq!(names(&view.objects[0]), "fate group kind name values");
     assert_eq!((view.objects[0].kind.as_str(), view.objects[0].fate), ("group_set", "changed"));

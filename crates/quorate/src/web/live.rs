@@ -4,9 +4,10 @@
 //! `quorum`, `problems`, `networks`, `interfaces`, `findings` (each whole), `complete` (the beginning is over), `there` (nothing has changed,
 //! and the service is there).
 
-use crate::failure::Failure;
+use crate::exit_status::Failure;
 use crate::view::{
-    EventView, FindingView, GroupView, Held, NetworkInterfaceView, NetworkView, NodeView, Problem, QuorumView, is_news,
+    EventView, FindingView, GroupView, Held, NetworkInterfaceView, NetworkView, NodeView, Problem, QuorumView,
+    is_additional_finding,
 };
 use axum::Extension;
 use axum::body::{Body, Bytes};
@@ -15,7 +16,7 @@ use axum::response::{IntoResponse, Response};
 use client::{AccountNames, Client, Consistency, EventsQuery, Notification, Refusal, Watch, Win32Code, object_type};
 use serde::Serialize;
 use serde_json::{Value as Json, json};
-use service::Visit;
+use service::WebSession;
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::time::Duration;
@@ -25,69 +26,71 @@ use tokio_stream::wrappers::ReceiverStream;
 
 /// Between two lines about groups. The first change after a rest is told at once, and then what changes within this time together: a move is a dozen
 /// notifications.
-const TOGETHER: Duration = Duration::from_millis(30);
+const GROUP_BATCH_INTERVAL: Duration = Duration::from_millis(30);
 /// The same for nodes, votes and networks, which cost more questions.
-const REST_TOGETHER: Duration = Duration::from_millis(100);
+const CLUSTER_BATCH_INTERVAL: Duration = Duration::from_millis(100);
 /// What nobody is notified of is looked at as often: who leads, and whether there is a majority.
-const BEAT: Duration = Duration::from_secs(2);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
 /// `quorate validate` keeps what it has found for a minute.
-const VALIDATED: Duration = Duration::from_secs(60);
+const VALIDATION_INTERVAL: Duration = Duration::from_secs(60);
 /// Of so many groups all are asked for at once.
-const MANY: usize = 500;
-const GROUPS_IN_A_LINE: usize = 500;
-const EVENTS: u32 = 200;
-const LINES_WAITING: usize = 16;
+const SINGLE_QUERIES_MAX: usize = 500;
+const GROUPS_PER_LINE: usize = 500;
+const INITIAL_EVENTS: u32 = 200;
+const QUEUED_LINES_MAX: usize = 16;
 /// What is about groups, and what is about everything else. A new group is a change of the cluster.
-const OF_GROUPS: &[u32] = &[object_type::CLUSTER, object_type::GROUP, object_type::RESOURCE];
-const OF_THE_REST: &[u32] =
+const GROUP_OBJECT_TYPES: &[u32] = &[object_type::CLUSTER, object_type::GROUP, object_type::RESOURCE];
+const CLUSTER_OBJECT_TYPES: &[u32] =
     &[object_type::CLUSTER, object_type::NETWORK, object_type::NETWORK_INTERFACE, object_type::NODE];
 
 type Lines = mpsc::Sender<Result<Bytes, Infallible>>;
 
-pub(super) async fn live(Extension(visit): Extension<Visit>) -> Response {
-    let (lines, told) = mpsc::channel(LINES_WAITING);
+pub(super) async fn handle(Extension(visit): Extension<WebSession>) -> Response {
+    let (lines, receiver) = mpsc::channel(QUEUED_LINES_MAX);
     tokio::spawn(async move {
         if let Err(refusal) = follow(visit, &lines).await {
             let failure = Failure::from(refusal);
             drop(send(&lines, "refusal", &failure.view()).await);
         }
     });
-    ([(CONTENT_TYPE, "application/x-ndjson")], Body::from_stream(ReceiverStream::new(told))).into_response()
+    ([(CONTENT_TYPE, "application/x-ndjson")], Body::from_stream(ReceiverStream::new(receiver))).into_response()
 }
 
 /// Until nobody looks any more, or something may have been missed: then the page begins again. Where groups run is what people wait for, so it waits for
 /// no other question.
-async fn follow(visit: Visit, lines: &Lines) -> Result<(), Refusal> {
+async fn follow(visit: WebSession, lines: &Lines) -> Result<(), Refusal> {
     let account = visit.account();
     // It goes on without quorum, with what this node knows.
     let client = Client::connect(&super::endpoint(visit)).await?.with_consistency(Consistency::Local);
-    let (of_groups, of_the_rest) = (client.watch(OF_GROUPS).await?, client.watch(OF_THE_REST).await?);
+    let (group_watch, cluster_watch) =
+        (client.watch(GROUP_OBJECT_TYPES).await?, client.watch(CLUSTER_OBJECT_TYPES).await?);
     let names = client.account_names().await?;
-    let groups = Groups { client: &client, lines };
-    let mut rest = Rest { client: &client, lines, nodes: BTreeMap::new(), said: BTreeMap::new() };
-    rest.begin(&account, &names).await?;
-    let newest = tell_newest_events(&client, lines, &names).await?;
-    groups.tell(client.groups().await?).await?;
+    let groups = GroupStream { client: &client, lines };
+    let mut cluster_stream =
+        ClusterStream { client: &client, lines, nodes: BTreeMap::new(), last_sent: BTreeMap::new() };
+    cluster_stream.send_initial(&account, &names).await?;
+    let newest = send_recent_events(&client, lines, &names).await?;
+    groups.send_groups(client.groups().await?).await?;
     send(lines, "complete", &true).await?;
     tokio::select! {
-        ended = groups.follow(of_groups) => ended,
-        ended = rest.follow(of_the_rest) => ended,
-        ended = tell_events(&client, lines, &names, newest) => ended,
-        ended = tell_findings(&client, lines) => ended,
+        result = groups.follow(group_watch) => result,
+        result = cluster_stream.follow(cluster_watch) => result,
+        result = stream_events(&client, lines, &names, newest) => result,
+        result = stream_findings(&client, lines) => result,
         () = lines.closed() => Ok(()),
     }
 }
 
 /// Answers the number of the last one.
-async fn tell_newest_events(client: &Client, lines: &Lines, names: &AccountNames) -> Result<u64, Refusal> {
-    let newest = client.events(&EventsQuery { after_sequence: 0, limit: EVENTS, subject: None }).await?;
+async fn send_recent_events(client: &Client, lines: &Lines, names: &AccountNames) -> Result<u64, Refusal> {
+    let newest = client.events(&EventsQuery { after_sequence: 0, limit: INITIAL_EVENTS, subject: None }).await?;
     let last = newest.last().map_or(0, |event| event.sequence);
     let events: Vec<EventView> = newest.into_iter().map(|event| EventView::new(event, names)).collect();
     send(lines, "events", &events).await?;
     Ok(last)
 }
 
-async fn tell_events(client: &Client, lines: &Lines, names: &AccountNames, after: u64) -> Result<(), Refusal> {
+async fn stream_events(client: &Client, lines: &Lines, names: &AccountNames, after: u64) -> Result<(), Refusal> {
     let mut events = client.watch_events(after).await?;
     loop {
         let event = EventView::new(events.next().await?, names);
@@ -96,36 +99,36 @@ async fn tell_events(client: &Client, lines: &Lines, names: &AccountNames, after
 }
 
 /// What may go wrong: the disks of all nodes are tried for that, so nothing waits for it.
-async fn tell_findings(client: &Client, lines: &Lines) -> Result<(), Refusal> {
+async fn stream_findings(client: &Client, lines: &Lines) -> Result<(), Refusal> {
     let mut last = None;
     loop {
         if let Ok(found) = client.validate_recently().await {
-            let news = found.into_iter().filter(is_news).map(FindingView::from);
+            let news = found.into_iter().filter(is_additional_finding).map(FindingView::from);
             let findings = json!(news.collect::<Vec<_>>());
             if last.as_ref() != Some(&findings) {
                 send(lines, "findings", &findings).await?;
             }
             last = Some(findings);
         }
-        sleep(VALIDATED).await;
+        sleep(VALIDATION_INTERVAL).await;
     }
 }
 
 /// Nobody looks any more.
-fn gone() -> Refusal {
+fn page_closed() -> Refusal {
     Refusal::new(Win32Code::ERROR_CANCELLED, "The page was closed")
 }
 
-async fn send(lines: &Lines, what: &str, value: &impl Serialize) -> Result<(), Refusal> {
+async fn send(lines: &Lines, key: &str, value: &impl Serialize) -> Result<(), Refusal> {
     let value = serde_json::to_string(value).expect("views are plain objects");
-    lines.send(Ok(Bytes::from(format!("{{\"{what}\":{value}}}\n")))).await.map_err(|_| gone())
+    lines.send(Ok(Bytes::from(format!("{{\"{key}\":{value}}}\n")))).await.map_err(|_| page_closed())
 }
 
 /// With what comes until then, and what is there already in any case.
-async fn with_more(first: Notification, from: &mut Watch, until: Instant) -> Result<Vec<Notification>, Refusal> {
+async fn collect_batch(first: Notification, from: &mut Watch, until: Instant) -> Result<Vec<Notification>, Refusal> {
     let mut all = vec![first];
-    while let Ok(told) = timeout_at(until, from.next()).await {
-        all.push(told?);
+    while let Ok(notification) = timeout_at(until, from.next()).await {
+        all.push(notification?);
     }
     Ok(all)
 }
@@ -157,66 +160,66 @@ impl From<client::NodeView> for Row<NodeView> {
 }
 
 /// Tells of groups.
-struct Groups<'a> {
+struct GroupStream<'a> {
     client: &'a Client,
     lines: &'a Lines,
 }
 
-impl Groups<'_> {
+impl GroupStream<'_> {
     async fn follow(&self, mut notifications: Watch) -> Result<(), Refusal> {
         let mut next = Instant::now();
         loop {
             let first = notifications.next().await?;
-            let told = with_more(first, &mut notifications, next).await?.into_iter();
-            let touched =
-                told.map(|it| if it.object_type == object_type::RESOURCE { it.parent_id } else { it.object_id });
-            self.tell_touched(touched.filter(|id| !id.is_empty()).collect()).await?;
-            next = Instant::now() + TOGETHER;
+            let batch = collect_batch(first, &mut notifications, next).await?.into_iter();
+            let changed_ids =
+                batch.map(|it| if it.object_type == object_type::RESOURCE { it.parent_id } else { it.object_id });
+            self.send_changed(changed_ids.filter(|id| !id.is_empty()).collect()).await?;
+            next = Instant::now() + GROUP_BATCH_INTERVAL;
         }
     }
 
     /// By their ids.
-    async fn tell_touched(&self, touched: BTreeSet<String>) -> Result<(), Refusal> {
-        let (mut found, mut gone) = (Vec::new(), Vec::new());
-        if touched.len() > MANY {
+    async fn send_changed(&self, changed_ids: BTreeSet<String>) -> Result<(), Refusal> {
+        let (mut found, mut deleted) = (Vec::new(), Vec::new());
+        if changed_ids.len() > SINGLE_QUERIES_MAX {
             let all = self.client.groups().await?;
-            let there: BTreeSet<&str> = all.iter().map(|group| group.id.as_str()).collect();
-            gone.extend(touched.iter().filter(|id| !there.contains(id.as_str())).cloned());
-            found = all.into_iter().filter(|group| touched.contains(&group.id)).collect();
+            let existing: BTreeSet<&str> = all.iter().map(|group| group.id.as_str()).collect();
+            deleted.extend(changed_ids.iter().filter(|id| !existing.contains(id.as_str())).cloned());
+            found = all.into_iter().filter(|group| changed_ids.contains(&group.id)).collect();
         } else {
-            for id in touched {
+            for id in changed_ids {
                 match self.client.group(&id).await {
                     Ok(group) => found.push(group),
-                    Err(refusal) if refusal.code == Win32Code::ERROR_GROUP_NOT_FOUND => gone.push(id),
+                    Err(refusal) if refusal.code == Win32Code::ERROR_GROUP_NOT_FOUND => deleted.push(id),
                     Err(refusal) => return Err(refusal),
                 }
             }
         }
-        self.tell(found).await?;
-        if gone.is_empty() { Ok(()) } else { send(self.lines, "gone", &gone).await }
+        self.send_groups(found).await?;
+        if deleted.is_empty() { Ok(()) } else { send(self.lines, "gone", &deleted).await }
     }
 
-    async fn tell(&self, groups: Vec<client::GroupView>) -> Result<(), Refusal> {
+    async fn send_groups(&self, groups: Vec<client::GroupView>) -> Result<(), Refusal> {
         let mut groups = groups.into_iter().map(Row::<GroupView>::from).peekable();
         while groups.peek().is_some() {
-            let some: Vec<_> = groups.by_ref().take(GROUPS_IN_A_LINE).collect();
-            send(self.lines, "groups", &some).await?;
+            let chunk: Vec<_> = groups.by_ref().take(GROUPS_PER_LINE).collect();
+            send(self.lines, "groups", &chunk).await?;
         }
         Ok(())
     }
 }
 
 /// Tells of nodes, votes, networks, and what is wrong with the cluster itself.
-struct Rest<'a> {
+struct ClusterStream<'a> {
     client: &'a Client,
     lines: &'a Lines,
     /// As they were told last.
     nodes: BTreeMap<u32, client::NodeView>,
-    said: BTreeMap<&'static str, Json>,
+    last_sent: BTreeMap<&'static str, Json>,
 }
 
-impl Rest<'_> {
-    async fn begin(&mut self, account: &str, names: &AccountNames) -> Result<(), Refusal> {
+impl ClusterStream<'_> {
+    async fn send_initial(&mut self, account: &str, names: &AccountNames) -> Result<(), Refusal> {
         let service = self.client.status().await?;
         let account = account.parse().map_or_else(|_| account.to_owned(), |sid| names.of(&sid));
         let about = json!({
@@ -224,73 +227,73 @@ impl Rest<'_> {
             "account": account, "access": service.access,
         });
         send(self.lines, "service", &about).await?;
-        self.tell_nodes(self.client.nodes().await?).await?;
-        self.tell_cluster().await?;
-        self.tell_networks().await
+        self.send_nodes(self.client.nodes().await?).await?;
+        self.send_cluster().await?;
+        self.send_networks().await
     }
 
     async fn follow(&mut self, mut notifications: Watch) -> Result<(), Refusal> {
         let mut next = Instant::now();
-        let mut beat = interval(BEAT);
+        let mut ticker = interval(HEARTBEAT_INTERVAL);
         loop {
             tokio::select! {
                 first = notifications.next() => {
-                    let told = with_more(first?, &mut notifications, next).await?;
-                    self.tell_touched(&told).await?;
-                    next = Instant::now() + REST_TOGETHER;
+                    let batch = collect_batch(first?, &mut notifications, next).await?;
+                    self.send_changed(&batch).await?;
+                    next = Instant::now() + CLUSTER_BATCH_INTERVAL;
                 }
-                _ = beat.tick() => self.beat().await?,
+                _ = ticker.tick() => self.heartbeat().await?,
             }
         }
     }
 
-    async fn tell_touched(&mut self, told: &[Notification]) -> Result<(), Refusal> {
-        let has = |kinds: &[u32]| told.iter().any(|it| kinds.contains(&it.object_type));
+    async fn send_changed(&mut self, batch: &[Notification]) -> Result<(), Refusal> {
+        let has = |kinds: &[u32]| batch.iter().any(|it| kinds.contains(&it.object_type));
         if has(&[object_type::CLUSTER]) {
-            self.tell_all_nodes().await?;
+            self.send_all_nodes().await?;
         } else {
-            let of_nodes = told.iter().filter(|it| it.object_type == object_type::NODE);
-            let ids: BTreeSet<&str> = of_nodes.map(|it| it.object_id.as_str()).collect();
+            let node_notifications = batch.iter().filter(|it| it.object_type == object_type::NODE);
+            let ids: BTreeSet<&str> = node_notifications.map(|it| it.object_id.as_str()).collect();
             let mut nodes = Vec::new();
             for id in ids {
                 // One that is gone is noticed with the cluster, which has changed too.
                 nodes.extend(self.client.node(id).await);
             }
-            self.tell_nodes(nodes).await?;
+            self.send_nodes(nodes).await?;
         }
         if has(&[object_type::CLUSTER, object_type::NODE]) {
-            self.tell_cluster().await?;
+            self.send_cluster().await?;
         }
         if has(&[object_type::CLUSTER, object_type::NETWORK, object_type::NETWORK_INTERFACE]) {
-            self.tell_networks().await?;
+            self.send_networks().await?;
         }
         Ok(())
     }
 
-    async fn beat(&mut self) -> Result<(), Refusal> {
+    async fn heartbeat(&mut self) -> Result<(), Refusal> {
         let cluster = self.client.cluster().await?;
         let leads = |node: &client::NodeView| node.is_leader && node.name == cluster.leader;
         // Without a majority nobody is notified of anything, and it matters who is heard.
         if !cluster.quorum || !self.nodes.values().any(leads) {
-            self.tell_all_nodes().await?;
+            self.send_all_nodes().await?;
         }
-        self.tell_cluster().await?;
+        self.send_cluster().await?;
         send(self.lines, "there", &true).await
     }
 
-    async fn tell_all_nodes(&mut self) -> Result<(), Refusal> {
+    async fn send_all_nodes(&mut self) -> Result<(), Refusal> {
         let all = self.client.nodes().await?;
-        let there: BTreeSet<u32> = all.iter().map(|node| node.id).collect();
-        let gone: Vec<u32> = self.nodes.keys().filter(|id| !there.contains(id)).copied().collect();
-        if !gone.is_empty() {
-            self.nodes.retain(|id, _| there.contains(id));
-            send(self.lines, "gone_nodes", &gone).await?;
+        let existing: BTreeSet<u32> = all.iter().map(|node| node.id).collect();
+        let deleted: Vec<u32> = self.nodes.keys().filter(|id| !existing.contains(id)).copied().collect();
+        if !deleted.is_empty() {
+            self.nodes.retain(|id, _| existing.contains(id));
+            send(self.lines, "gone_nodes", &deleted).await?;
         }
-        self.tell_nodes(all).await
+        self.send_nodes(all).await
     }
 
     /// Those that are not as they were told last.
-    async fn tell_nodes(&mut self, nodes: Vec<client::NodeView>) -> Result<(), Refusal> {
+    async fn send_nodes(&mut self, nodes: Vec<client::NodeView>) -> Result<(), Refusal> {
         // What changes all the time is of no use there.
         let steady = |node: &client::NodeView| client::NodeView {
             lease_remaining_ms: None,
@@ -308,33 +311,33 @@ impl Rest<'_> {
     }
 
     /// The votes, and what is wrong that is neither a group's nor a node's.
-    async fn tell_cluster(&mut self) -> Result<(), Refusal> {
+    async fn send_cluster(&mut self) -> Result<(), Refusal> {
         let cluster = self.client.cluster().await?;
         let nodes: Vec<client::NodeView> = self.nodes.values().cloned().collect();
         let quorum = json!(QuorumView::new(&cluster, cluster.quorum, &nodes));
-        self.say("quorum", quorum).await?;
+        self.send_if_changed("quorum", quorum).await?;
         let rules = self.client.affinity_rules().await?;
         let faults = self.client.health_faults().await?;
         let faults = faults.iter().map(|it| if it.description.is_empty() { &it.id } else { &it.description });
         let faults = faults.map(|fault| Problem::of_health(fault));
         let problems: Vec<Problem> = rules.iter().filter_map(Problem::of_rule).chain(faults).collect();
-        self.say("problems", json!(problems)).await
+        self.send_if_changed("problems", json!(problems)).await
     }
 
-    async fn tell_networks(&mut self) -> Result<(), Refusal> {
+    async fn send_networks(&mut self) -> Result<(), Refusal> {
         let networks: Vec<NetworkView> = self.client.networks().await?.into_iter().map(NetworkView::from).collect();
-        self.say("networks", json!(networks)).await?;
+        self.send_if_changed("networks", json!(networks)).await?;
         let interfaces = self.client.network_interfaces().await?.into_iter();
-        self.say("interfaces", json!(interfaces.map(NetworkInterfaceView::from).collect::<Vec<_>>())).await
+        self.send_if_changed("interfaces", json!(interfaces.map(NetworkInterfaceView::from).collect::<Vec<_>>())).await
     }
 
     /// What is told whole, if it is not as it was.
-    async fn say(&mut self, what: &'static str, now: Json) -> Result<(), Refusal> {
-        if self.said.get(what) == Some(&now) {
+    async fn send_if_changed(&mut self, key: &'static str, value: Json) -> Result<(), Refusal> {
+        if self.last_sent.get(key) == Some(&value) {
             return Ok(());
         }
-        send(self.lines, what, &now).await?;
-        self.said.insert(what, now);
+        send(self.lines, key, &value).await?;
+        self.last_sent.insert(key, value);
         Ok(())
     }
 }

@@ -3,8 +3,8 @@
 //!
 //! Start reading at [`ask`] and [`live`]; the page itself is in `web/` of this crate.
 
-mod ask;
-mod files;
+mod assets;
+mod command;
 mod live;
 #[cfg(test)]
 mod tests;
@@ -12,13 +12,16 @@ mod tests;
 use axum::Router;
 use axum::routing::{get, post};
 use client::Endpoint;
-use service::{Page, Visit};
+use service::{Page, WebSession};
 
 pub(crate) fn page() -> Page {
-    Page { files: files::routes(), inside: Router::new().route("/ask", post(ask::ask)).route("/live", get(live::live)) }
+    Page {
+        files: assets::routes(),
+        protected: Router::new().route("/ask", post(command::handle)).route("/live", get(live::handle)),
+    }
 }
 
 /// The client API, with the rights of the visitor.
-fn endpoint(visit: Visit) -> Endpoint {
+fn endpoint(visit: WebSession) -> Endpoint {
     Endpoint::within(move || visit.open())
 }

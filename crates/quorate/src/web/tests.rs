@@ -3,11 +3,11 @@
 use client::{Client, Endpoint};
 use cluster_state::State;
 use cluster_state::command::{Command, GroupCommand, ResourceCommand};
-use cluster_state::foresight::Step;
+use cluster_state::plan::PlanStep;
 use model::group_type::SHARED_VOLUME;
 use model::{GroupId, Guid, NodeId, ResourceId};
-use service::stand_in::StandIn;
-use state_fixture::{done, joined};
+use service::fake::FakeService;
+use state_fixture::{apply_ok, joined};
 use std::path::Path;
 
 const NODES: u32 = 64;
@@ -21,51 +21,51 @@ fn guid(kind: u8, number: u32) -> Guid {
 }
 
 /// An application that needs an address.
-fn make_group(state: &mut State, number: u32) -> String {
+fn create_group(state: &mut State, number: u32) -> String {
     let role = ROLES[number as usize % ROLES.len()];
     let name = format!("{role} {}", 1 + number / ROLES.len() as u32);
     let (id, owner) = (GroupId(guid(1, number)), NodeId(1 + number % NODES));
-    done(state, Command::Group(GroupCommand::Create { id, name: name.clone(), group_type: 107, owner }));
+    apply_ok(state, Command::Group(GroupCommand::Create { id, name: name.clone(), group_type: 107, owner }));
     let parts = [("Address", "IP Address"), ("Server", "Generic Application")];
     for (nth, (part, type_name)) in (0..).zip(parts) {
         let (id, resource) = (ResourceId(guid(2, 2 * number + nth)), format!("{name} {part}"));
         let (group, type_name, separate_monitor) = (name.clone(), type_name.to_owned(), false);
         let create = ResourceCommand::Create { id, group, name: resource, type_name, separate_monitor };
-        done(state, Command::Resource(create));
+        apply_ok(state, Command::Resource(create));
     }
     let (resource, provider) = (format!("{name} Server"), format!("{name} Address"));
-    done(state, Command::Resource(ResourceCommand::AddDependency { resource, provider }));
+    apply_ok(state, Command::Resource(ResourceCommand::AddDependency { resource, provider }));
     name
 }
 
 /// A disk that all nodes have.
-fn make_volume(state: &mut State) -> String {
+fn create_volume(state: &mut State) -> String {
     let (id, name, disk) = (GroupId(guid(3, 1)), "Volume1".to_owned(), "Disk 1".to_owned());
-    done(
+    apply_ok(
         state,
         Command::Group(GroupCommand::Create { id, name: name.clone(), group_type: SHARED_VOLUME, owner: NodeId(1) }),
     );
     let (id, group, type_name) = (ResourceId(guid(3, 2)), "Available Storage".to_owned(), "Physical Disk".to_owned());
     let create = ResourceCommand::Create { id, group, name: disk.clone(), type_name, separate_monitor: false };
-    done(state, Command::Resource(create));
-    done(state, Command::Resource(ResourceCommand::ChangeGroup { resource: disk, group: name.clone() }));
+    apply_ok(state, Command::Resource(create));
+    apply_ok(state, Command::Resource(ResourceCommand::ChangeGroup { resource: disk, group: name.clone() }));
     name
 }
 
 fn large_cluster() -> State {
     let mut state = joined(NODES);
-    let mut groups: Vec<String> = (0..GROUPS).map(|number| make_group(&mut state, number)).collect();
-    groups.push(make_volume(&mut state));
-    let online = |group| Step::Asked(Command::Group(GroupCommand::Online { group, node: None, flags: 0 }));
-    let steps: Vec<Step> = groups.into_iter().map(online).collect();
-    state.foresee(&steps, state.wall()).unwrap_or_else(|refusal| panic!("{refusal}")).state
+    let mut groups: Vec<String> = (0..GROUPS).map(|number| create_group(&mut state, number)).collect();
+    groups.push(create_volume(&mut state));
+    let online = |group| PlanStep::Client(Command::Group(GroupCommand::Online { group, node: None, flags: 0 }));
+    let steps: Vec<PlanStep> = groups.into_iter().map(online).collect();
+    state.dry_run(&steps, state.wall()).unwrap_or_else(|refusal| panic!("{refusal}")).state
 }
 
 #[test]
 #[ignore = "slow: ./check full ignored"]
-fn the_page_bears_a_large_cluster() {
+fn page_handles_a_large_cluster() {
     let dir = tempfile::tempdir().unwrap();
-    let cluster = StandIn::serve(large_cluster(), dir.path(), super::page()).unwrap();
+    let cluster = FakeService::serve(large_cluster(), dir.path(), super::page()).unwrap();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let url = runtime.block_on(async {
         let client = Client::connect(&Endpoint::unix(&cluster.socket)).await.unwrap();
@@ -78,9 +78,9 @@ fn the_page_bears_a_large_cluster() {
         }
     });
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("web/test/large.js");
-    lab::browser::script(&script, &[("URL", &url)], |line| {
+    lab::browser::run_script(&script, &[("URL", &url)], |line| {
         if let Some(node) = line.strip_prefix("lose ") {
-            cluster.lose(&[node]).unwrap();
+            cluster.fail_nodes(&[node]).unwrap();
         }
     });
 }

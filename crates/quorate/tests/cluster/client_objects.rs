@@ -4,7 +4,7 @@
 #[allow(dead_code, reason = "its main is for users")]
 mod tour;
 
-use crate::support::{DEADLINE, found};
+use crate::support::{DEADLINE, bootstrap};
 use client::{
     Cluster, Group, GroupState, ItemsQuery, NodeState, ObjectKind, ResourceState, ResumeFailback, Value, Win32Code,
     properties,
@@ -13,31 +13,31 @@ use proto::command::value_from_wire;
 use tokio_stream::StreamExt;
 
 #[tokio::test]
-async fn objects_of_a_cluster() {
+async fn client_objects_work_against_a_cluster() {
     let dir = tempfile::tempdir().unwrap();
-    let services = found(dir.path(), 3);
+    let services = bootstrap(dir.path(), 3);
     services.wait_all_up();
     let cluster = Cluster::connect_to(&client::Endpoint::unix(services.socket(1))).await.unwrap();
 
     tour::tour(&cluster).await.unwrap();
-    let left = cluster.resources().await.unwrap();
-    assert_eq!(left.len(), 1, "the tour leaves the cluster as it was");
+    let remaining = cluster.resources().await.unwrap();
+    assert_eq!(remaining.len(), 1, "the tour leaves the cluster as it was");
 
-    objects_stay_themselves(&cluster).await;
+    handles_keep_their_identity(&cluster).await;
     nodes_are_drained(&cluster).await;
 }
 
 /// As items, which have what is asked for and no more.
 async fn groups_are_listed_with_properties(cluster: &Cluster, group: &Group) {
     let client = cluster.client();
-    let asked = ItemsQuery {
+    let query = ItemsQuery {
         kinds: vec![ObjectKind::Group],
         facts: true,
         properties: vec!["priority".into(), "Type".into(), "Name".into()],
         read_only_properties: vec!["Name".into()],
         ..ItemsQuery::default()
     };
-    let listed = client.items(&asked).await.unwrap();
+    let listed = client.items(&query).await.unwrap();
     let (properties, read_only) = (&listed.properties, &listed.read_only_properties);
     assert_eq!((&properties[..], &read_only[..]), (&["Priority".to_owned()][..], &["Name".to_owned()][..]));
     let item = listed.items.iter().find(|item| item.id == group.id()).unwrap();
@@ -47,25 +47,25 @@ async fn groups_are_listed_with_properties(cluster: &Cluster, group: &Group) {
     assert_eq!((&item.name[..], &item.owner[..], item.core), ("Shop", &owner.name().await.unwrap()[..], false));
 
     // Of one node, groups and interfaces alone; properties of one kind alone; and something has to be asked for.
-    let of_node = |node: &str| ItemsQuery { node: Some(node.into()), ..asked.clone() };
+    let of_node = |node: &str| ItemsQuery { node: Some(node.into()), ..query.clone() };
     let of_owner = client.items(&of_node(owner.id())).await.unwrap();
     assert!(of_owner.items.iter().any(|item| item.id == group.id()));
     let elsewhere = if owner.id() == "1" { "2" } else { "1" };
     let of_other = client.items(&of_node(elsewhere)).await.unwrap();
     assert!(of_other.items.iter().all(|item| item.id != group.id()));
     assert_eq!(client.items(&of_node("n9")).await.unwrap_err().code, Win32Code::ERROR_CLUSTER_NODE_NOT_FOUND);
-    let kinds = |kinds: &[ObjectKind]| ItemsQuery { kinds: kinds.to_vec(), ..asked.clone() };
-    for wrong in [
+    let kinds = |kinds: &[ObjectKind]| ItemsQuery { kinds: kinds.to_vec(), ..query.clone() };
+    for invalid in [
         kinds(&[]),
         kinds(&[ObjectKind::Cluster]),
         kinds(&[ObjectKind::Group, ObjectKind::Node]),
         ItemsQuery { kinds: vec![ObjectKind::Resource], ..of_node("n1") },
     ] {
-        assert_eq!(client.items(&wrong).await.unwrap_err().code, Win32Code::ERROR_INVALID_PARAMETER, "{wrong:?}");
+        assert_eq!(client.items(&invalid).await.unwrap_err().code, Win32Code::ERROR_INVALID_PARAMETER, "{invalid:?}");
     }
 }
 
-async fn objects_stay_themselves(cluster: &Cluster) {
+async fn handles_keep_their_identity(cluster: &Cluster) {
     let group = cluster.create_group("Shop").await.unwrap();
     let resource = group.create_resource("Till", "Generic Application").await.unwrap();
     assert_eq!(resource.private("CommandLine").await.unwrap(), Some("".into()), "its type knows it");
@@ -95,23 +95,23 @@ async fn objects_stay_themselves(cluster: &Cluster) {
     assert_eq!(refused.code, Win32Code::ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS);
 
     // A stream tells what happens, in order.
-    let mut happened = cluster.notifications(&[client::object_type::RESOURCE]).await.unwrap();
+    let mut notifications = cluster.notifications(&[client::object_type::RESOURCE]).await.unwrap();
     other.online().await.unwrap();
     resource.wait_for(ResourceState::Online, DEADLINE).await.unwrap();
     let mut last = 0;
     while last == 0 {
-        let notification = happened.try_next().await.unwrap().expect("the stream goes on");
+        let notification = notifications.try_next().await.unwrap().expect("the stream goes on");
         assert_eq!(notification.object_id, resource.id());
         last = notification.index;
     }
 
     // What was deleted leads nowhere.
-    let gone = other.clone();
+    let deleted = other.clone();
     other.destroy().await.unwrap();
-    while gone.state().await.is_ok() {
-        happened.next().await.unwrap();
+    while deleted.state().await.is_ok() {
+        notifications.next().await.unwrap();
     }
-    assert_eq!(gone.online().await.unwrap_err().code, Win32Code::ERROR_GROUP_NOT_FOUND);
+    assert_eq!(deleted.online().await.unwrap_err().code, Win32Code::ERROR_GROUP_NOT_FOUND);
     assert_eq!(resource.state().await.unwrap_err().code, Win32Code::ERROR_RESOURCE_NOT_FOUND);
     group.delete().await.unwrap();
 }

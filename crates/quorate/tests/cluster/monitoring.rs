@@ -1,6 +1,6 @@
 //! Metrics, alerts and checks, as those who watch a cluster use them.
 
-use crate::support::{DEADLINE, DevRun, kill, run, stderr, stdout, wait_until};
+use crate::support::{DEADLINE, DevCluster, kill, run, stderr, stdout, wait_until};
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
 use opentelemetry_proto::tonic::common::v1::KeyValue;
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
@@ -15,21 +15,21 @@ use std::process::{Child, Command, Stdio};
 use std::sync::{Arc, Mutex};
 
 /// What a node answers on its port for metrics: status and text.
-fn get(dev: &DevRun, node: usize, path: &str) -> Option<(u16, String)> {
+fn get(dev: &DevCluster, node: usize, path: &str) -> Option<(u16, String)> {
     let cluster = std::fs::read_to_string(dev.dir.join("cluster.json")).expect("the cluster is there");
     let cluster: Json = serde_json::from_str(&cluster).expect("it is JSON");
     let port = cluster["nodes"][node - 1]["web_port"].as_u64().expect("each node has one");
     let mut stream = TcpStream::connect(("127.0.0.1", port as u16)).ok()?;
     stream.set_read_timeout(Some(DEADLINE)).ok()?;
     write!(stream, "GET {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n").ok()?;
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).ok()?;
-    let (head, text) = answer.split_once("\r\n\r\n")?;
+    let mut response = String::new();
+    stream.read_to_string(&mut response).ok()?;
+    let (head, text) = response.split_once("\r\n\r\n")?;
     Some((head.split(' ').nth(1)?.parse().ok()?, text.to_owned()))
 }
 
 /// Takes what is posted to this path: the bodies that came.
-fn receiver(path: &'static str) -> (String, Arc<Mutex<Vec<Json>>>) {
+fn start_http_receiver(path: &'static str) -> (String, Arc<Mutex<Vec<Json>>>) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let url = format!("http://{}{path}", listener.local_addr().expect("bound"));
     let bodies = Arc::new(Mutex::new(Vec::new()));
@@ -47,13 +47,13 @@ fn receiver(path: &'static str) -> (String, Arc<Mutex<Vec<Json>>>) {
 fn receive(mut stream: TcpStream, path: &str, bodies: &Mutex<Vec<Json>>) -> Option<()> {
     let mut reader = BufReader::new(stream.try_clone().ok()?);
     loop {
-        let (mut length, mut begin) = (0, format!("POST {path} HTTP/1.1"));
+        let (mut length, mut request_line) = (0, format!("POST {path} HTTP/1.1"));
         loop {
             let mut line = String::new();
             reader.read_line(&mut line).ok().filter(|length| *length > 0)?;
-            assert!(line.starts_with(&std::mem::take(&mut begin)), "{line}");
-            if let Some(said) = line.to_lowercase().strip_prefix("content-length:") {
-                length = said.trim().parse().ok()?;
+            assert!(line.starts_with(&std::mem::take(&mut request_line)), "{line}");
+            if let Some(value) = line.to_lowercase().strip_prefix("content-length:") {
+                length = value.trim().parse().ok()?;
             }
             if line.trim().is_empty() {
                 break;
@@ -66,15 +66,15 @@ fn receive(mut stream: TcpStream, path: &str, bodies: &Mutex<Vec<Json>>) -> Opti
     }
 }
 
-fn check(dev: &DevRun, more: &[&str]) -> (Option<i32>, String) {
+fn check(dev: &DevCluster, more: &[&str]) -> (Option<i32>, String) {
     let output = dev.run(&[&["check"], more].concat());
     (output.status.code(), stdout(&output))
 }
 
 #[test]
-fn metrics_health_and_checks_tell_how_the_cluster_is() {
+fn metrics_health_and_check_report_cluster_state() {
     let dir = tempfile::tempdir().unwrap();
-    let dev = DevRun::start(dir.path(), &[]);
+    let dev = DevCluster::start(dir.path(), &[]);
     let owner = dev.owner("Web").expect("it is online");
     let owner_number: usize = owner[1..].parse().expect("a number");
     let online = format!("quorate_group_state{{group=\"Web\",owner=\"{owner}\",state=\"Online\",wanted=\"online\"}} 1");
@@ -103,10 +103,11 @@ fn metrics_health_and_checks_tell_how_the_cluster_is() {
     assert_eq!(check(&dev, &["--this-node"]).0, Some(0));
     assert_eq!(check(&dev, &["--warning", "nodes_up=4:"]).0, Some(1));
     assert_eq!(check(&dev, &["--critical", "nodes_up=4:"]).0, Some(2));
-    for wrong in [&["--group", "Wab"][..], &["--grup", "Web"], &["--warning", "nodes=1"], &["--warning", "nodes_up=x"]]
+    for invalid in
+        [&["--group", "Wab"][..], &["--grup", "Web"], &["--warning", "nodes=1"], &["--warning", "nodes_up=x"]]
     {
-        let (status, line) = check(&dev, wrong);
-        assert_eq!(status, Some(3), "{wrong:?}: {line}");
+        let (status, line) = check(&dev, invalid);
+        assert_eq!(status, Some(3), "{invalid:?}: {line}");
         assert!(line.starts_with("QUORATE UNKNOWN - ") && line.lines().count() == 1, "{line}");
     }
     let nowhere = run(&["--cluster", dir.path().join("no.sock").to_str().unwrap(), "check"]);
@@ -120,10 +121,10 @@ fn events(bodies: &Mutex<Vec<Json>>) -> Vec<u64> {
 }
 
 #[test]
-fn a_failover_is_told_once_whoever_leads() {
+fn failover_alert_is_sent_once_across_leader_changes() {
     let dir = tempfile::tempdir().unwrap();
-    let dev = DevRun::start(dir.path(), &[]);
-    let (url, bodies) = receiver("/hook");
+    let dev = DevCluster::start(dir.path(), &[]);
+    let (url, bodies) = start_http_receiver("/hook");
     let file = dir.path().join("told");
     let line = format!("echo \"$QUORATE_ALERT $QUORATE_EVENT_SUBJECT_NAME\" >>'{}'", file.display());
     dev.json(&["alert", "create", "hook", "--on", "failover", "--webhook", &url, "--secret", "s"]);
@@ -139,9 +140,9 @@ fn a_failover_is_told_once_whoever_leads() {
     let owner = dev.owner("Web").expect("it is online");
     dev.json(&["cluster", "transfer-leader", &owner]);
     kill(dev.service_pid(&owner), rustix::process::Signal::KILL);
-    let told = || std::fs::read_to_string(&file).unwrap_or_default();
-    wait_until("both are told", DEADLINE, || (!events(&bodies).is_empty() && !told().is_empty()).then_some(()));
-    assert!(told().starts_with("file Web\n"), "{}", told());
+    let delivered = || std::fs::read_to_string(&file).unwrap_or_default();
+    wait_until("both are told", DEADLINE, || (!events(&bodies).is_empty() && !delivered().is_empty()).then_some(()));
+    assert!(delivered().starts_with("file Web\n"), "{}", delivered());
 
     // Another leader goes on behind what was told.
     let other = wait_until("another node owns it", DEADLINE, || dev.owner("Web").filter(|now| *now != owner));
@@ -151,7 +152,7 @@ fn a_failover_is_told_once_whoever_leads() {
     });
     dev.json(&["cluster", "transfer-leader", &owner]);
     kill(dev.service_pid(&other), rustix::process::Signal::KILL);
-    wait_until("the second failover is told", DEADLINE, || (told().lines().count() >= 2).then_some(()));
+    wait_until("the second failover is told", DEADLINE, || (delivered().lines().count() >= 2).then_some(()));
     let log = wait_until("both are recorded", DEADLINE, || {
         let log = dev.try_json(&["alert", "log", "file"])?;
         (log.as_array()?.len() >= 2).then_some(log)
@@ -159,18 +160,18 @@ fn a_failover_is_told_once_whoever_leads() {
     let recorded: Vec<u64> = log.as_array().unwrap().iter().filter_map(|line| line["event"].as_u64()).collect();
     assert!(recorded.windows(2).all(|pair| pair[0] < pair[1]), "{log:#}");
     // No service died during a delivery of it.
-    assert_eq!(told().lines().count(), 2, "{}", told());
+    assert_eq!(delivered().lines().count(), 2, "{}", delivered());
     let hooks = events(&bodies);
     assert!(hooks.windows(2).all(|pair| pair[0] < pair[1]), "nothing is told twice: {hooks:?}");
 }
 
 /// The phases of a failover, decoded by the types that OpenTelemetry makes of its protocol.
 #[test]
-fn a_failover_is_a_trace_that_a_collector_understands() {
+fn failover_is_exported_as_otlp_trace() {
     let dir = tempfile::tempdir().unwrap();
-    let (url, bodies) = receiver("/v1/traces");
+    let (url, bodies) = start_http_receiver("/v1/traces");
     let endpoint = url.trim_end_matches("/v1/traces");
-    let dev = DevRun::start_with(dir.path(), &[], &[("OTEL_EXPORTER_OTLP_ENDPOINT", Path::new(endpoint))]);
+    let dev = DevCluster::start_with(dir.path(), &[], &[("OTEL_EXPORTER_OTLP_ENDPOINT", Path::new(endpoint))]);
     let owner = dev.owner("Web").expect("it is online");
     kill(dev.service_pid(&owner), rustix::process::Signal::KILL);
     let text = |attributes: &[KeyValue], key: &str| {
@@ -189,21 +190,21 @@ fn a_failover_is_a_trace_that_a_collector_understands() {
             assert_eq!(text(&resource.attributes, "service.name"), "quorate");
         });
         let spans: Vec<Span> = of_service.flat_map(|sent| sent.scope_spans).flat_map(|scope| scope.spans).collect();
-        let whole =
+        let root =
             spans.iter().find(|span| span.name == "failover" && text(&span.attributes, "quorate.group") == "Web")?;
-        let (trace, name) = (whole.trace_id.clone(), text(&whole.attributes, "quorate.owner"));
+        let (trace, name) = (root.trace_id.clone(), text(&root.attributes, "quorate.owner"));
         assert_ne!(name, owner, "it names the new owner");
         Some(spans.into_iter().filter(|span| span.trace_id == trace).collect::<Vec<_>>())
     });
-    let (whole, phases): (Vec<&Span>, Vec<&Span>) = spans.iter().partition(|span| span.parent_span_id.is_empty());
-    let [whole] = whole[..] else { panic!("{spans:?}") };
-    assert_eq!((whole.trace_id.len(), whole.span_id.len(), whole.kind), (16, 8, SpanKind::Internal as i32));
-    assert!(phases.iter().all(|phase| phase.parent_span_id == whole.span_id && phase.span_id != whole.span_id));
+    let (root, phases): (Vec<&Span>, Vec<&Span>) = spans.iter().partition(|span| span.parent_span_id.is_empty());
+    let [root] = root[..] else { panic!("{spans:?}") };
+    assert_eq!((root.trace_id.len(), root.span_id.len(), root.kind), (16, 8, SpanKind::Internal as i32));
+    assert!(phases.iter().all(|phase| phase.parent_span_id == root.span_id && phase.span_id != root.span_id));
     // One phase after the other makes the whole.
     let times = |span: &Span| (span.start_time_unix_nano, span.end_time_unix_nano);
-    let ends: Vec<(u64, u64)> = phases.iter().map(|phase| times(phase)).collect();
-    assert!(ends.len() > 2 && ends.windows(2).all(|pair| pair[0].1 == pair[1].0), "{ends:?}");
-    assert_eq!((ends[0].0, ends[ends.len() - 1].1), times(whole));
+    let intervals: Vec<(u64, u64)> = phases.iter().map(|phase| times(phase)).collect();
+    assert!(intervals.len() > 2 && intervals.windows(2).all(|pair| pair[0].1 == pair[1].0), "{intervals:?}");
+    assert_eq!((intervals[0].0, intervals[intervals.len() - 1].1), times(root));
 }
 
 /// A server for SMTP, which keeps what comes in a folder. It ends with the test.
@@ -219,10 +220,10 @@ impl Drop for MailServer {
 }
 
 /// Nothing where it is not installed.
-fn mail_server(folder: &Path) -> Option<MailServer> {
+fn mail_server(dir: &Path) -> Option<MailServer> {
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
     let mut server = Command::new(lab::program_or_skip("aiosmtpd")?);
-    server.args(["--nosetuid", "--listen", &address, "--class", "aiosmtpd.handlers.Mailbox"]).arg(folder);
+    server.args(["--nosetuid", "--listen", &address, "--class", "aiosmtpd.handlers.Mailbox"]).arg(dir);
     let process = server.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
     let server = MailServer { address, process };
     wait_until("it listens", DEADLINE, || TcpStream::connect(&server.address).ok());
@@ -230,7 +231,7 @@ fn mail_server(folder: &Path) -> Option<MailServer> {
 }
 
 #[test]
-fn a_mail_arrives_and_can_be_read() {
+fn mail_alert_is_delivered_and_readable() {
     let dir = tempfile::tempdir().unwrap();
     let inbox = dir.path().join("inbox");
     let Some(server) = mail_server(&inbox) else { return };
@@ -238,7 +239,7 @@ fn a_mail_arrives_and_can_be_read() {
     let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap());
     let spool = dir.path().join("spool");
     let variables = [("PATH", Path::new(&path)), ("QUORATE_TEST_SPOOL", &spool)];
-    let dev = DevRun::start_with(&dir.path().join("cluster"), &["--nodes", "1", "--no-demo"], &variables);
+    let dev = DevCluster::start_with(&dir.path().join("cluster"), &["--nodes", "1", "--no-demo"], &variables);
     dev.json(&["alert", "create", "ops", "--on", "health", "--mail", "ada@example.org,root@example.org"]);
     dev.json(&["health", "add", "größe", "--description", "Der Schrank ist 60 °C heiß"]);
     wait_until("sendmail has it", DEADLINE, || spool.exists().then_some(()));
@@ -256,9 +257,9 @@ fn a_mail_arrives_and_can_be_read() {
 }
 
 #[test]
-fn what_cannot_be_told_is_said() {
+fn failed_alert_delivery_is_reported() {
     let dir = tempfile::tempdir().unwrap();
-    let dev = DevRun::start(dir.path(), &["--nodes", "1", "--no-demo"]);
+    let dev = DevCluster::start(dir.path(), &["--nodes", "1", "--no-demo"]);
     dev.json(&["alert", "create", "broken", "--command", "echo no route >&2; exit 7"]);
     let refused = dev.refused(&["alert", "test", "broken"]);
     let message = refused["message"].as_str().unwrap_or_default();
@@ -278,17 +279,17 @@ fn what_cannot_be_told_is_said() {
 
 /// A port that another program has is no reason not to run.
 #[test]
-fn a_taken_port_keeps_nobody_from_running() {
+fn service_runs_while_web_port_is_in_use() {
     let dir = tempfile::tempdir().unwrap();
-    DevRun::start_with_short_lease(dir.path(), &["--nodes", "1", "--no-demo"]).stop();
+    DevCluster::start_with_short_lease(dir.path(), &["--nodes", "1", "--no-demo"]).stop();
     let cluster = std::fs::read_to_string(dir.path().join("cluster.json")).unwrap();
     let port = serde_json::from_str::<Json>(&cluster).unwrap()["nodes"][0]["web_port"].as_u64().unwrap();
-    let taken = TcpListener::bind(("127.0.0.1", port as u16)).unwrap();
-    let dev = DevRun::start(dir.path(), &["--no-demo"]);
+    let occupied = TcpListener::bind(("127.0.0.1", port as u16)).unwrap();
+    let dev = DevCluster::start(dir.path(), &["--no-demo"]);
     let log = |dir: &Path| std::fs::read_to_string(dir.join("node1/service.log")).unwrap_or_default();
     wait_until("it says so", DEADLINE, || log(dir.path()).contains("web_listen").then_some(()));
     assert_eq!(std::fs::read_to_string(dir.path().join("cluster.json")).unwrap(), cluster);
-    drop(taken);
+    drop(occupied);
     wait_until("it serves when the port is free", DEADLINE, || {
         get(&dev, 1, "/health").filter(|(status, _)| *status == 200)
     });

@@ -3,7 +3,7 @@
 #[allow(dead_code, reason = "the places are tried elsewhere")]
 #[path = "../../../daemon/witness/tests/places/kinds.rs"]
 mod kinds;
-use crate::support::{DEADLINE, Services, found_with_short_lease, wait_until};
+use crate::support::{DEADLINE, Services, bootstrap_with_short_lease, wait_until};
 use lab::quorate::witness_is_free;
 use serde_json::Value as Json;
 use std::path::Path;
@@ -11,7 +11,7 @@ use std::process::Output;
 
 const GROUP: &str = "Sleeper";
 
-fn with_witness(share: &Path, services: &Services) {
+fn set_up_witness(share: &Path, services: &Services) {
     services.wait_all_up();
     let set = services.json(1, &["quorum", "set", "--file-share", share.to_str().unwrap()]);
     assert_eq!(set["code"], 0, "{set}");
@@ -23,8 +23,8 @@ fn with_witness(share: &Path, services: &Services) {
     services.bring_sleeper_online(GROUP);
 }
 
-fn group(services: &Services, asked: u32) -> Option<Json> {
-    services.try_json(asked, &["group", "show", GROUP])
+fn group(services: &Services, via: u32) -> Option<Json> {
+    services.try_json(via, &["group", "show", GROUP])
 }
 
 fn wait_online_at(services: &Services, node: u32) {
@@ -35,57 +35,57 @@ fn wait_online_at(services: &Services, node: u32) {
 }
 
 /// The node that used the witness's vote gives it back when the other one is up again; only then does the cluster survive the next loss.
-fn wait_free(share: &Path) {
+fn wait_for_free_witness(share: &Path) {
     wait_until("the witness's vote is free", DEADLINE, || witness_is_free(share).then_some(()));
 }
 
 #[test]
-fn either_node_may_be_lost_one_after_the_other() {
+fn witness_lets_either_node_fail_in_turn() {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let mut services = found_with_short_lease(dir.path(), 2);
-    with_witness(share.path(), &services);
+    let mut services = bootstrap_with_short_lease(dir.path(), 2);
+    set_up_witness(share.path(), &services);
     for (lost, left) in [(1, 2), (2, 1), (1, 2)] {
-        services.node(lost).end_with_everything();
+        services.node(lost).kill_all();
         wait_online_at(&services, left);
         services.json(left, &["db", "set", "Kept", "Lost", &lost.to_string()]);
         services.node(lost).start();
         services.wait_all_up();
-        wait_free(share.path());
+        wait_for_free_witness(share.path());
     }
 }
 
 /// Without a witness one of the two has a second vote: the other one may be lost, and that one may go in order.
 #[test]
-fn of_two_nodes_alone_one_decides() {
+fn second_vote_breaks_tie_without_witness() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found_with_short_lease(dir.path(), 2);
-    let second = |services: &Services, asked: u32| {
+    let mut services = bootstrap_with_short_lease(dir.path(), 2);
+    let second_vote_holder = |services: &Services, via: u32| {
         wait_until("a node has the second vote", DEADLINE, || {
-            let name = services.try_json(asked, &["quorum", "show"])?["second_vote"].as_str()?.to_owned();
+            let name = services.try_json(via, &["quorum", "show"])?["second_vote"].as_str()?.to_owned();
             name.trim_start_matches('n').parse::<u32>().ok()
         })
     };
-    let decides = second(&services, 1);
+    let tie_breaker = second_vote_holder(&services, 1);
     services.bring_sleeper_online(GROUP);
-    let other = 3 - decides;
-    services.node(other).end_with_everything();
-    wait_online_at(&services, decides);
-    services.json(decides, &["db", "set", "Kept", "Value", "1"]);
+    let other = 3 - tie_breaker;
+    services.node(other).kill_all();
+    wait_online_at(&services, tie_breaker);
+    services.json(tie_breaker, &["db", "set", "Kept", "Value", "1"]);
     services.node(other).start();
     services.wait_all_up();
-    assert!(services.node(decides).stop().success());
+    assert!(services.node(tie_breaker).stop().success());
     wait_online_at(&services, other);
-    assert_eq!(second(&services, other), other);
+    assert_eq!(second_vote_holder(&services, other), other);
 }
 
 #[test]
 #[ignore = "slow: ./check full ignored"]
-fn five_nodes_with_a_witness_get_by_with_one() {
+fn dynamic_quorum_shrinks_five_nodes_to_one() {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let mut services = found_with_short_lease(dir.path(), 5);
-    with_witness(share.path(), &services);
+    let mut services = bootstrap_with_short_lease(dir.path(), 5);
+    set_up_witness(share.path(), &services);
     for lost in [1, 2, 3, 4] {
-        services.node(lost).end_with_everything();
+        services.node(lost).kill_all();
         wait_until("the votes bear the next loss", DEADLINE, || {
             let quorum = services.try_json(5, &["quorum", "show"])?;
             let left = quorum["voters_up"].as_array()?.len();
@@ -94,17 +94,17 @@ fn five_nodes_with_a_witness_get_by_with_one() {
         wait_until("the group is online", DEADLINE, || (group(&services, 5)?["state"] == "Online").then_some(()));
         // The leader may have needed it to change the votes.
         if lost < 4 {
-            wait_free(share.path());
+            wait_for_free_witness(share.path());
         }
     }
     wait_online_at(&services, 5);
 }
 
 #[test]
-fn the_witness_may_be_lost() {
+fn cluster_survives_loss_of_witness() {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let services = found_with_short_lease(dir.path(), 2);
-    with_witness(share.path(), &services);
+    let services = bootstrap_with_short_lease(dir.path(), 2);
+    set_up_witness(share.path(), &services);
     let backup = dir.path().join("backup");
     services.json(1, &["cluster", "backup", backup.to_str().unwrap()]);
     services.json(1, &["cluster", "restore", backup.to_str().unwrap()]);
@@ -116,37 +116,37 @@ fn the_witness_may_be_lost() {
 }
 
 #[test]
-fn the_witness_may_be_in_a_cloud() {
+fn cloud_witness_provides_quorum() {
     for kind in kinds::kinds() {
         let kinds::Kind::Cloud { bucket, .. } = &kind else { continue };
         let is_s3 = bucket.provider == witness::Provider::S3;
         let url =
             if is_s3 { format!("s3://{}", bucket.name) } else { format!("az://{}/{}", bucket.account, bucket.name) };
         let dir = tempfile::tempdir().unwrap();
-        let mut services = found_with_short_lease(dir.path(), 2);
+        let mut services = bootstrap_with_short_lease(dir.path(), 2);
         services.wait_all_up();
         let socket = services.socket(1);
         let mut set = crate::support::quorate();
         set.args(["--cluster", socket.to_str().unwrap(), "quorum", "set", "--cloud", &url]);
         set.args(["--endpoint", &bucket.endpoint]);
         set.env("AWS_ACCESS_KEY_ID", &bucket.account).env("AWS_SECRET_ACCESS_KEY", kinds::SECRET);
-        let done = set.env("AZURE_STORAGE_KEY", kinds::SECRET).output().unwrap();
-        assert!(done.status.success() && done.stderr.is_empty(), "{}", crate::support::stderr(&done));
+        let output = set.env("AZURE_STORAGE_KEY", kinds::SECRET).output().unwrap();
+        assert!(output.status.success() && output.stderr.is_empty(), "{}", crate::support::stderr(&output));
         let properties = services.json(1, &["resource", "properties", "Cloud Witness", "--private"]);
         assert!(!properties.to_string().contains(kinds::SECRET), "it is stored as it was given");
         let quorum = services.json(2, &["quorum", "show"]);
         assert_eq!((&quorum["witness"]["place"], &quorum["witness"]["votes"]), (&url.into(), &true.into()));
         services.bring_sleeper_online(GROUP);
-        services.node(1).end_with_everything();
+        services.node(1).kill_all();
         wait_online_at(&services, 2);
         services.json(2, &["db", "set", "Kept", "Value", "1"]);
     }
 }
 
 #[test]
-fn what_cannot_be_the_witness_is_refused_and_nothing_is_left() {
+fn invalid_witness_is_refused_and_cleaned_up() {
     let dir = tempfile::tempdir().unwrap();
-    let services = found_with_short_lease(dir.path(), 2);
+    let services = bootstrap_with_short_lease(dir.path(), 2);
     services.wait_all_up();
     let missing = dir.path().join("missing");
     let refused = services.refused(1, &["quorum", "set", "--file-share", missing.to_str().unwrap()]);
@@ -161,33 +161,33 @@ fn what_cannot_be_the_witness_is_refused_and_nothing_is_left() {
 }
 
 #[test]
-fn a_new_witness_that_does_not_work_leaves_the_old_one_its_vote() {
+fn failed_witness_change_keeps_old_witness() {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let services = found_with_short_lease(dir.path(), 2);
-    with_witness(share.path(), &services);
+    let services = bootstrap_with_short_lease(dir.path(), 2);
+    set_up_witness(share.path(), &services);
     let before = services.json(1, &["quorum", "show"])["witness"].clone();
     let mut set = crate::support::quorate();
     set.arg("--cluster").arg(services.socket(1)).args(["quorum", "set", "--cloud", "s3://votes"]);
     set.args(["--endpoint", "htp://127.0.0.1:1"]).env("AWS_ACCESS_KEY_ID", "id").env("AWS_SECRET_ACCESS_KEY", "key");
-    let said = crate::support::stderr(&set.env_remove("AWS_SESSION_TOKEN").output().unwrap());
-    assert!(said.contains("htp://127.0.0.1:1 is not an HTTP"), "{said}");
+    let error = crate::support::stderr(&set.env_remove("AWS_SESSION_TOKEN").output().unwrap());
+    assert!(error.contains("htp://127.0.0.1:1 is not an HTTP"), "{error}");
     assert_eq!(services.json(1, &["quorum", "show"])["witness"], before);
 }
 
 #[test]
-fn a_quarantine_ends_when_no_other_node_is_up() {
+fn quarantine_ends_when_no_other_node_is_up() {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let mut services = found_with_short_lease(dir.path(), 2);
-    with_witness(share.path(), &services);
+    let mut services = bootstrap_with_short_lease(dir.path(), 2);
+    set_up_witness(share.path(), &services);
     services.json(1, &["cluster", "set", "QuarantineThreshold=1", "ClusterGroupWaitDelay=0"]);
-    services.node(2).end_with_everything();
+    services.node(2).kill_all();
     wait_until("n2 is quarantined", DEADLINE, || {
         services.try_json(1, &["node", "show", "n2"]).filter(|node| node["status_information"] == 2)
     });
     services.node(2).start();
     wait_until("n2 follows", DEADLINE, || services.try_json(2, &["node", "list"]));
-    wait_free(share.path());
-    services.node(1).end_with_everything();
+    wait_for_free_witness(share.path());
+    services.node(1).kill_all();
     wait_online_at(&services, 2);
 }
 
@@ -212,34 +212,34 @@ fn force(services: &Services, node: u32) {
 }
 
 /// They are started again as if nothing had happened.
-fn ends_without_running(services: &mut Services, left_behind: &[u32]) {
-    let lives = |services: &Services, id| services.log(id).matches("this node is a member of the cluster").count();
-    let before: Vec<usize> = left_behind.iter().map(|id| lives(services, *id)).collect();
+fn assert_exit_without_joining(services: &mut Services, left_behind: &[u32]) {
+    let join_count = |services: &Services, id| services.log(id).matches("this node is a member of the cluster").count();
+    let before: Vec<usize> = left_behind.iter().map(|id| join_count(services, *id)).collect();
     left_behind.iter().for_each(|id| services.node(*id).start());
     for (id, before) in left_behind.iter().zip(before) {
-        wait_until("it ends", DEADLINE, || services.node(*id).has_ended());
+        wait_until("it ends", DEADLINE, || services.node(*id).exit_status());
         assert!(services.log(*id).contains("quorum was forced, and the cluster goes on without this node"));
-        assert_eq!(lives(services, *id), before);
+        assert_eq!(join_count(services, *id), before);
     }
 }
 
 /// Two of three nodes are thought to be lost, and come back together: a majority that no longer counts.
 #[test]
-fn a_majority_that_was_left_behind_runs_nothing() {
+fn majority_left_behind_by_forced_quorum_runs_nothing() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found_with_short_lease(dir.path(), 3);
+    let mut services = bootstrap_with_short_lease(dir.path(), 3);
     services.bring_sleeper_online(GROUP);
     wait_for_keys(&services, 3);
     for id in 1..=3 {
-        services.node(id).end_with_everything();
+        services.node(id).kill_all();
     }
     force(&services, 1);
     services.node(1).start();
     wait_online_at(&services, 1);
-    ends_without_running(&mut services, &[2, 3]);
+    assert_exit_without_joining(&mut services, &[2, 3]);
     // Nor later, when the other one is away.
-    services.node(1).end_with_everything();
-    ends_without_running(&mut services, &[2, 3]);
+    services.node(1).kill_all();
+    assert_exit_without_joining(&mut services, &[2, 3]);
     // What only it has is kept.
     let settings = services.files(2).join("node.toml");
     let reset = crate::support::run(&["node", "reset", "--force", "--settings", settings.to_str().unwrap()]);
@@ -248,23 +248,23 @@ fn a_majority_that_was_left_behind_runs_nothing() {
 
 /// The node with the second vote is gone for good: the other one goes on, and takes it in again as a new one.
 #[test]
-fn quorum_is_forced_when_the_majority_is_gone() {
+fn forced_quorum_recovers_from_lost_majority() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found_with_short_lease(dir.path(), 2);
+    let mut services = bootstrap_with_short_lease(dir.path(), 2);
     services.bring_sleeper_online(GROUP);
     services.json(1, &["db", "set", "Kept", "Value", "1"]);
     let quorum = wait_until("one decides", DEADLINE, || {
         services.try_json(1, &["quorum", "show"]).filter(|quorum| quorum["second_vote"].is_string())
     });
-    let decides: u32 = quorum["second_vote"].as_str().unwrap()[1..].parse().unwrap();
-    let left = 3 - decides;
-    services.node(decides).end_with_everything();
+    let tie_breaker: u32 = quorum["second_vote"].as_str().unwrap()[1..].parse().unwrap();
+    let left = 3 - tie_breaker;
+    services.node(tie_breaker).kill_all();
     let running = run_force(&services, left, &["--others-are-off"]);
     assert!(
         crate::support::stderr(&running).contains("5065") || crate::support::stderr(&running).contains("runs"),
         "{running:?}"
     );
-    services.node(left).end_with_everything();
+    services.node(left).kill_all();
     assert_eq!(run_force(&services, left, &[]).status.code(), Some(2));
     force(&services, left);
     services.node(left).start();
@@ -274,21 +274,21 @@ fn quorum_is_forced_when_the_majority_is_gone() {
     let forced = properties.as_array().unwrap().iter().find(|it| it["name"] == "FixQuorum").expect("it is listed");
     assert_eq!(forced["value"], 1, "until a majority is there");
     // What is left of the old cluster has its majority, and still runs nothing: it is told before it leads.
-    ends_without_running(&mut services, &[decides]);
-    let lost = format!("n{decides}");
+    assert_exit_without_joining(&mut services, &[tie_breaker]);
+    let lost = format!("n{tie_breaker}");
     services.json(left, &["node", "evict", &lost]);
     assert_eq!(services.json(left, &["node", "list"]).as_array().unwrap().len(), 1);
 }
 
 /// Somebody has forced both sides of a cut: two clusters, which never become one.
 #[test]
-fn two_forced_sides_never_merge_and_say_so() {
+fn two_forced_sides_never_merge_and_report_it() {
     let dir = tempfile::tempdir().unwrap();
-    let mut services = found_with_short_lease(dir.path(), 2);
+    let mut services = bootstrap_with_short_lease(dir.path(), 2);
     services.bring_sleeper_online(GROUP);
     wait_for_keys(&services, 2);
     for id in [1, 2] {
-        services.node(id).end_with_everything();
+        services.node(id).kill_all();
     }
     for id in [1, 2] {
         force(&services, id);

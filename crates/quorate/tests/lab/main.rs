@@ -3,11 +3,11 @@
 //! `cluster.rs` brings everything up and measures what a fault did; the other modules are the faults. Needs namespaces: root, or a
 //! machine where an ordinary user may make them.
 
-mod addresses;
-mod agents;
-mod cluster;
+mod dns_dhcp;
 mod failover;
-mod hand_over;
-mod names;
-mod shares;
-mod witness;
+mod fixture;
+mod ip_addresses;
+mod postgres;
+mod quorum;
+mod samba;
+mod upgrade;

@@ -1,7 +1,7 @@
 //! What the library may call. A resource's handle is its number here; a handle that is null or of no resource is told so, and changes nothing.
 
 use crate::resource::Resource;
-use crate::{control, find, message, tell};
+use crate::{control, find_resource, format_message, send};
 use host_proto::library::{Log, SignalledFailure, Status, from_library};
 use model::Win32Code;
 use resource_abi::callbacks::{Callbacks, ResourceStatus, ResourceStatusEx};
@@ -35,10 +35,10 @@ pub(crate) static CALLBACKS: Callbacks = Callbacks {
 };
 
 const DONE: u32 = 0;
-const UNKNOWN: u32 = Win32Code::ERROR_INVALID_HANDLE.0;
+const INVALID_HANDLE: u32 = Win32Code::ERROR_INVALID_HANDLE.0;
 
-fn of(resource: Handle) -> Option<Arc<Resource>> {
-    find(u32::try_from(resource.addr()).ok()?)
+fn from_handle(resource: Handle) -> Option<Arc<Resource>> {
+    find_resource(u32::try_from(resource.addr()).ok()?)
 }
 
 /// For libraries of version 1.
@@ -57,27 +57,27 @@ unsafe extern "C" fn set_resource_status_ex(resource: Handle, status: *const Res
 }
 
 fn report(resource: Handle, event: Handle, status: Status) -> u32 {
-    let Some(resource) = of(resource) else { return exit::TERMINATE };
-    resource.follow(event);
-    tell(resource.number, from_library::Message::Status(status));
-    if resource.has_to_end() { exit::TERMINATE } else { exit::CONTINUE }
+    let Some(resource) = from_handle(resource) else { return exit::TERMINATE };
+    resource.watch_event(event);
+    send(resource.number, from_library::Message::Status(status));
+    if resource.is_terminated() { exit::TERMINATE } else { exit::CONTINUE }
 }
 
 unsafe extern "C" fn set_locked_mode(resource: Handle, locked: Truth, _reason: u32) -> u32 {
-    tell_of(resource, from_library::Message::Locked(locked != 0))
+    send_for_handle(resource, from_library::Message::Locked(locked != 0))
 }
 
 unsafe extern "C" fn set_locked_mode_ex(resource: Handle, locked: Truth, _reason: u32, _flags: u32) -> u32 {
-    tell_of(resource, from_library::Message::Locked(locked != 0))
+    send_for_handle(resource, from_library::Message::Locked(locked != 0))
 }
 
 unsafe extern "C" fn signal_failure(resource: Handle, kind: i32, application_code: u32) -> u32 {
-    tell_of(resource, from_library::Message::Failure(SignalledFailure { kind, application_code }))
+    send_for_handle(resource, from_library::Message::Failure(SignalledFailure { kind, application_code }))
 }
 
-fn tell_of(resource: Handle, message: from_library::Message) -> u32 {
-    let Some(resource) = of(resource) else { return UNKNOWN };
-    tell(resource.number, message);
+fn send_for_handle(resource: Handle, message: from_library::Message) -> u32 {
+    let Some(resource) = from_handle(resource) else { return INVALID_HANDLE };
+    send(resource.number, message);
     DONE
 }
 
@@ -105,17 +105,18 @@ without_effect! {
 #[unsafe(no_mangle)]
 unsafe extern "C" fn quorate_log_arguments(format: Text) -> usize {
     // SAFETY: null, or a text that ends in a zero.
-    message::arguments(unsafe { message::read(format) })
+    format_message::arguments(unsafe { format_message::wide_slice(format) })
 }
 
 /// `LogEvent`, when its arguments are read.
 #[unsafe(no_mangle)]
 unsafe extern "C" fn quorate_log(resource: Handle, level: i32, format: Text, arguments: *const u64, count: usize) {
     // SAFETY: the text as above; so many arguments were read, each of the kind that the text says.
-    let text = unsafe { message::format(message::read(format), slice::from_raw_parts(arguments, count)) };
+    let text =
+        unsafe { format_message::format(format_message::wide_slice(format), slice::from_raw_parts(arguments, count)) };
     // Null during `Startup`, and for what concerns the type.
-    let number = of(resource).map_or(0, |resource| resource.number);
+    let number = from_handle(resource).map_or(0, |resource| resource.number);
     for line in text.lines().filter(|line| !line.is_empty()) {
-        tell(number, from_library::Message::Log(Log { level, text: line.to_owned() }));
+        send(number, from_library::Message::Log(Log { level, text: line.to_owned() }));
     }
 }

@@ -37,7 +37,7 @@ mod tests {
     use host_proto::library::{Log, to_library};
 
     #[test]
-    fn messages_are_read_as_they_are_framed() {
+    fn framed_messages_round_trip() {
         let mut frame = Vec::new();
         let log = Log { level: 2, text: "Größe".into() };
         write_message(&mut frame, 7, from_library::Message::Log(log.clone())).unwrap();

@@ -2,7 +2,7 @@
 
 use crate::library::{Either, Library};
 use crate::resource::Resource;
-use crate::{lock, tell};
+use crate::{lock, send};
 use host_proto::library::{Control, Returned, from_library};
 use model::Win32Code;
 use resource_abi::Truth;
@@ -12,7 +12,7 @@ use std::ptr::null_mut;
 use std::sync::Mutex;
 
 /// What a library may fill for one answer.
-const ROOM_MAX: u32 = 1024 * 1024;
+const OUTPUT_BYTES_MAX: u32 = 1024 * 1024;
 
 /// A call whose answer is not there yet. The library may have pointers to all of it but the first two.
 struct Pending {
@@ -36,14 +36,14 @@ struct Buffers {
 }
 
 /// Keeps the buffers until the call has ended.
-fn begin(resource: u32, call: u64, control: Control) -> Buffers {
-    let room = control.room.min(ROOM_MAX);
-    let (input, output) = (control.input.to_vec(), vec![0; room as usize]);
+fn register_call(resource: u32, call: u64, control: Control) -> Buffers {
+    let capacity = control.room.min(OUTPUT_BYTES_MAX);
+    let (input, output) = (control.input.to_vec(), vec![0; capacity as usize]);
     let mut pending = Pending { resource, call, input, output, size: vec![0] };
     let pointer =
         |bytes: &mut Vec<u8>| -> *mut c_void { if bytes.is_empty() { null_mut() } else { bytes.as_mut_ptr().cast() } };
     let length = u32::try_from(pending.input.len()).unwrap_or(u32::MAX);
-    let (input, output) = ((pointer(&mut pending.input), length), (pointer(&mut pending.output), room));
+    let (input, output) = ((pointer(&mut pending.input), length), (pointer(&mut pending.output), capacity));
     let size = pending.size.as_mut_ptr();
     let mut all = lock(&PENDING);
     let context = all.0;
@@ -60,7 +60,7 @@ fn finish(context: i64, code: u32) -> bool {
     output.truncate(size as usize);
     let output = if code == 0 { output } else { Vec::new() };
     let returned = Returned { call, code, message: String::new(), output: output.into(), size };
-    tell(resource, from_library::Message::Returned(returned));
+    send(resource, from_library::Message::Returned(returned));
     true
 }
 
@@ -76,47 +76,47 @@ pub(crate) unsafe extern "C" fn extend(context: i64, _milliseconds: u32) -> u32 
 }
 
 /// Without a function for it everything is done by default.
-const NOT_MINE: u32 = Win32Code::ERROR_INVALID_FUNCTION.0;
+const NOT_HANDLED: u32 = Win32Code::ERROR_INVALID_FUNCTION.0;
 
-pub(crate) fn ask_resource(library: &Library, resource: &Resource, call: u64, control: Control) {
+pub(crate) fn call_resource(library: &Library, resource: &Resource, call: u64, control: Control) {
     let (code, id) = (control.code, resource.id());
-    let Buffers { context, input, output, size } = begin(resource.number, call, control);
-    let mut goes_on: Truth = 0;
+    let Buffers { context, input, output, size } = register_call(resource.number, call, control);
+    let mut is_async: Truth = 0;
     // SAFETY: the resource is open, and the buffers are kept until the call has ended.
     let result = unsafe {
         match library.functions.resource_control {
-            None => NOT_MINE,
-            Some(Either::First(ask)) => ask(id, code, input.0, input.1, output.0, output.1, size),
-            Some(Either::Later(ask)) => {
-                ask(id, code, input.0, input.1, output.0, output.1, size, context, &raw mut goes_on)
+            None => NOT_HANDLED,
+            Some(Either::First(function)) => function(id, code, input.0, input.1, output.0, output.1, size),
+            Some(Either::Later(function)) => {
+                function(id, code, input.0, input.1, output.0, output.1, size, context, &raw mut is_async)
             }
         }
     };
-    if goes_on == 0 {
+    if is_async == 0 {
         finish(context, result);
     }
 }
 
-pub(crate) fn ask_type(library: &Library, call: u64, control: Control) {
+pub(crate) fn call_type(library: &Library, call: u64, control: Control) {
     let (code, name) = (control.code, library.type_name.as_ptr());
-    let Buffers { context, input, output, size } = begin(0, call, control);
-    let mut goes_on: Truth = 0;
+    let Buffers { context, input, output, size } = register_call(0, call, control);
+    let mut is_async: Truth = 0;
     // SAFETY: the name ends in a zero, and the buffers are kept until the call has ended.
     let result = unsafe {
         match library.functions.type_control {
-            None => NOT_MINE,
-            Some(Either::First(ask)) => ask(name, code, input.0, input.1, output.0, output.1, size),
-            Some(Either::Later(ask)) => {
-                ask(name, code, input.0, input.1, output.0, output.1, size, context, &raw mut goes_on)
+            None => NOT_HANDLED,
+            Some(Either::First(function)) => function(name, code, input.0, input.1, output.0, output.1, size),
+            Some(Either::Later(function)) => {
+                function(name, code, input.0, input.1, output.0, output.1, size, context, &raw mut is_async)
             }
         }
     };
-    if goes_on == 0 {
+    if is_async == 0 {
         finish(context, result);
     }
 }
 
 /// Tells the type something that has no answer. The answer has the number of no call, so it is dropped.
-pub(crate) fn tell_type(library: &Library, code: u32) {
-    ask_type(library, 0, Control { code, ..Control::default() });
+pub(crate) fn notify_type(library: &Library, code: u32) {
+    call_type(library, 0, Control { code, ..Control::default() });
 }

@@ -15,15 +15,15 @@
 //! library that does not can break this process, which is there for that.
 
 mod callbacks;
-mod cluster;
+mod clusapi_imports;
 mod connection;
 mod control;
+mod format_message;
 mod library;
-mod message;
 mod resource;
 
 use crate::connection::read_message;
-use crate::library::{Library, Refusal};
+use crate::library::{Library, LoadError};
 use crate::resource::Resource;
 use host_proto::library::{Control, Entry, Load, Open, Returned, ToLibrary, from_library, to_library};
 use std::collections::BTreeMap;
@@ -47,20 +47,20 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 /// Tells the resource host. It may be gone: then this process ends.
-fn tell(resource: u32, message: from_library::Message) {
+fn send(resource: u32, message: from_library::Message) {
     if let Some(host) = HOST.get() {
         let _ = connection::write_message(&mut *lock(&host.out), resource, message);
     }
 }
 
-fn find(resource: u32) -> Option<Arc<Resource>> {
+fn find_resource(resource: u32) -> Option<Arc<Resource>> {
     lock(&HOST.get()?.resources).get(&resource).map(Arc::clone)
 }
 
 /// Argument: the name of a socket in the directory where the process starts.
 pub fn run(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
-    let Some(door) = arguments.next() else { return ExitCode::FAILURE };
-    if let Err(error) = serve(&door) {
+    let Some(socket_name) = arguments.next() else { return ExitCode::FAILURE };
+    if let Err(error) = serve(&socket_name) {
         eprintln!("the resource host cannot be understood: {error}");
     }
     // SAFETY: it only ends the process. Threads of the library may run, so nothing of it is cleaned up under them.
@@ -68,8 +68,8 @@ pub fn run(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
 }
 
 /// Ends when the resource host closes the connection.
-fn serve(door: &OsStr) -> io::Result<()> {
-    let mut host = UnixStream::connect(door)?;
+fn serve(socket_name: &OsStr) -> io::Result<()> {
+    let mut host = UnixStream::connect(socket_name)?;
     // Whatever directory that was can go.
     std::env::set_current_dir("/")?;
     let shared = Host { out: Mutex::new(host.try_clone()?), resources: Mutex::default() };
@@ -77,10 +77,12 @@ fn serve(door: &OsStr) -> io::Result<()> {
     let mut library = None;
     while let Some(ToLibrary { resource, call, message }) = read_message(&mut host)? {
         match (message, library) {
-            (Some(to_library::Message::Load(load)), None) => library = begin(call, &load),
-            (Some(to_library::Message::Open(open)), Some(library)) => start(library, resource, call, open),
-            (Some(to_library::Message::Entry(entry)), Some(_)) => enter(resource, call, entry),
-            (Some(to_library::Message::Control(control)), Some(library)) => ask(library, resource, call, control),
+            (Some(to_library::Message::Load(load)), None) => library = load_library(call, &load),
+            (Some(to_library::Message::Open(open)), Some(library)) => open_resource(library, resource, call, open),
+            (Some(to_library::Message::Entry(entry)), Some(_)) => call_entry_point(resource, call, entry),
+            (Some(to_library::Message::Control(control)), Some(library)) => {
+                handle_control(library, resource, call, control)
+            }
             _ => return Err(io::Error::other("a message came out of order")),
         }
     }
@@ -88,44 +90,44 @@ fn serve(door: &OsStr) -> io::Result<()> {
 }
 
 /// Loads the library. It stays for as long as the process.
-fn begin(call: u64, load: &Load) -> Option<&'static Library> {
+fn load_library(call: u64, load: &Load) -> Option<&'static Library> {
     let (library, returned) = match Library::load(load) {
         Ok(library) => (Some(&*Box::leak(Box::new(library))), Returned { call, ..Returned::default() }),
-        Err(Refusal { code, message }) => {
+        Err(LoadError { code, message }) => {
             (None, Returned { call, code: code.number(), message, ..Returned::default() })
         }
     };
-    tell(0, from_library::Message::Returned(returned));
+    send(0, from_library::Message::Returned(returned));
     library
 }
 
-fn start(library: &'static Library, number: u32, call: u64, open: Open) {
+fn open_resource(library: &'static Library, number: u32, call: u64, open: Open) {
     let resource = Resource::start(library, number);
     if let Some(host) = HOST.get() {
         lock(&host.resources).insert(number, Arc::clone(&resource));
     }
-    resource.order(call, resource::Order::Open(open));
+    resource.submit(call, resource::Command::Open(open));
 }
 
-fn enter(number: u32, call: u64, entry: i32) {
-    let Some(resource) = find(number) else { return unknown(number, call) };
+fn call_entry_point(number: u32, call: u64, entry: i32) {
+    let Some(resource) = find_resource(number) else { return reply_not_open(number, call) };
     match Entry::try_from(entry) {
         Ok(Entry::Terminate) => resource.terminate(call),
-        Ok(entry) => resource.order(call, resource::Order::Entry(entry)),
-        Err(_) => unknown(number, call),
+        Ok(entry) => resource.submit(call, resource::Command::Entry(entry)),
+        Err(_) => reply_not_open(number, call),
     }
 }
 
-fn ask(library: &'static Library, number: u32, call: u64, control: Control) {
-    match find(number) {
-        Some(resource) => resource.order(call, resource::Order::Control(control)),
-        None if number == 0 => control::ask_type(library, call, control),
-        None => unknown(number, call),
+fn handle_control(library: &'static Library, number: u32, call: u64, control: Control) {
+    match find_resource(number) {
+        Some(resource) => resource.submit(call, resource::Command::Control(control)),
+        None if number == 0 => control::call_type(library, call, control),
+        None => reply_not_open(number, call),
     }
 }
 
-fn unknown(number: u32, call: u64) {
+fn reply_not_open(number: u32, call: u64) {
     let code = model::Win32Code::ERROR_RESOURCE_NOT_FOUND.number();
     let returned = Returned { call, code, message: "it is not open".into(), ..Returned::default() };
-    tell(number, from_library::Message::Returned(returned));
+    send(number, from_library::Message::Returned(returned));
 }

@@ -1,8 +1,8 @@
 //! A loaded library: what it exports, and the functions of its table, whatever version that has.
 
 use crate::callbacks::{CALLBACKS, quorate_log_event, set_resource_status};
-use crate::cluster::Cluster;
-use crate::{control, message};
+use crate::clusapi_imports::ClusterApi;
+use crate::{control, format_message};
 use host_proto::library::Load;
 use libloading::os::unix::{Library as File, RTLD_LOCAL, RTLD_NOW};
 use model::Win32Code;
@@ -19,7 +19,7 @@ use std::ffi::CStr;
 use std::ptr::{null, null_mut};
 
 /// Why a library cannot be used.
-pub(crate) struct Refusal {
+pub(crate) struct LoadError {
     pub(crate) code: Win32Code,
     pub(crate) message: String,
 }
@@ -29,7 +29,7 @@ pub(crate) struct Library {
     pub(crate) functions: Functions,
     pub(crate) set_environment: Option<SetEnvironment>,
     /// `None` when the library is not linked with libclusapi.
-    pub(crate) cluster: Option<Cluster>,
+    pub(crate) cluster: Option<ClusterApi>,
 }
 
 /// The functions of a table. What differs between the versions is an alternative.
@@ -56,25 +56,25 @@ pub(crate) enum Either<First, Later> {
 
 impl Library {
     /// Loads the file, asks it for its table, and tells the type that it starts.
-    pub(crate) fn load(load: &Load) -> Result<Library, Refusal> {
+    pub(crate) fn load(load: &Load) -> Result<Library, LoadError> {
         // SAFETY: the library's own initializers run, for which it is loaded.
         let file = unsafe { File::open(Some(load.path.as_str()), RTLD_NOW | RTLD_LOCAL) }.map_err(|error| {
             let message = format!("the library {} cannot be loaded: {}", load.path, reason(&error));
-            Refusal { code: Win32Code::ERROR_FILE_NOT_FOUND, message }
+            LoadError { code: Win32Code::ERROR_FILE_NOT_FOUND, message }
         })?;
-        let type_name = message::units(&load.type_name);
-        let functions = functions(&file, &type_name).map_err(|refusal| {
-            let message = format!("the library {} cannot be used: {}", load.path, refusal.message);
-            Refusal { message, ..refusal }
+        let type_name = format_message::to_wide(&load.type_name);
+        let functions = functions(&file, &type_name).map_err(|failure| {
+            let message = format!("the library {} cannot be used: {}", load.path, failure.message);
+            LoadError { message, ..failure }
         })?;
         let set_environment = export::<SetEnvironment>(&file, SET_ENVIRONMENT);
-        let cluster = Cluster::of(&file, &load.socket);
+        let cluster = ClusterApi::resolve(&file, &load.socket);
         // Its code is used until the process ends.
         std::mem::forget(file);
         let library = Library { type_name, functions, set_environment, cluster };
         // The cluster runs already. What the library answers changes nothing.
         for code in [RESOURCE_TYPE_STARTING_PHASE1, RESOURCE_TYPE_STARTING_PHASE2] {
-            control::tell_type(&library, code);
+            control::notify_type(&library, code);
         }
         Ok(library)
     }
@@ -92,7 +92,7 @@ pub(crate) fn export<Function: Copy>(file: &File, name: &CStr) -> Option<Functio
 }
 
 /// Calls `StartupEx`, or `Startup` where there is no other.
-fn functions(file: &File, type_name: &[u16]) -> Result<Functions, Refusal> {
+fn functions(file: &File, type_name: &[u16]) -> Result<Functions, LoadError> {
     let mut table: *const Head = null();
     let code = if let Some(startup) = export::<StartupEx>(file, STARTUP_EX) {
         // SAFETY: as the contract has it; the callbacks are static.
@@ -104,14 +104,14 @@ fn functions(file: &File, type_name: &[u16]) -> Result<Functions, Refusal> {
         }
     } else {
         let message = "it exports neither StartupEx nor Startup, so it is no resource library".into();
-        return Err(Refusal { code: Win32Code::ERROR_INVALID_DATA, message });
+        return Err(LoadError { code: Win32Code::ERROR_INVALID_DATA, message });
     };
     if code != 0 {
         let code = Win32Code(code);
-        return Err(Refusal { code, message: format!("its startup function answered {code}") });
+        return Err(LoadError { code, message: format!("its startup function answered {code}") });
     }
     // SAFETY: null, or the table that the library just gave, which stays.
-    unsafe { read_table(table) }.map_err(|message| Refusal { code: Win32Code::ERROR_REVISION_MISMATCH, message })
+    unsafe { read_table(table) }.map_err(|message| LoadError { code: Win32Code::ERROR_REVISION_MISMATCH, message })
 }
 
 /// # Safety
@@ -138,8 +138,8 @@ unsafe fn checked<'a, Functions>(table: *const Head) -> Result<&'a Functions, St
     // SAFETY: the caller's promise.
     let size = unsafe { (*table).size } as usize;
     if size != size_of::<Functions>() {
-        let right = size_of::<Functions>();
-        return Err(format!("its table of functions says that it has {size} bytes, and its version has {right}"));
+        let expected = size_of::<Functions>();
+        return Err(format!("its table of functions says that it has {size} bytes, and its version has {expected}"));
     }
     // SAFETY: as above.
     Ok(unsafe { &(*table.cast::<Table<Functions>>()).functions })
@@ -248,12 +248,12 @@ mod tests {
     }
 
     #[test]
-    fn a_table_that_cannot_be_used_is_refused_with_the_reason() {
-        let told = |read: Result<Functions, String>| read.err().expect("refused");
+    fn invalid_table_is_rejected_with_a_reason() {
+        let error_of = |read: Result<Functions, String>| read.err().expect("refused");
         // SAFETY: null is allowed.
-        assert_eq!(told(unsafe { read_table(null()) }), "it gave no table of functions");
-        assert!(told(read(88, 0x500)).contains("version 0x500"));
-        assert!(told(read(80, VERSION_1)).contains("has 80 bytes"));
-        assert_eq!(told(read(88, VERSION_1)), "its table of functions has no Open");
+        assert_eq!(error_of(unsafe { read_table(null()) }), "it gave no table of functions");
+        assert!(error_of(read(88, 0x500)).contains("version 0x500"));
+        assert!(error_of(read(80, VERSION_1)).contains("has 80 bytes"));
+        assert_eq!(error_of(read(88, VERSION_1)), "its table of functions has no Open");
     }
 }

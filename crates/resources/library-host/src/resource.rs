@@ -1,7 +1,7 @@
 //! One resource of the library: a thread that makes its calls one after the other.
 
 use crate::library::Library;
-use crate::{HOST, control, lock, message, tell};
+use crate::{HOST, control, format_message, lock, send};
 use host_proto::library::{Control, Entry, Open, Returned, from_library};
 use model::Win32Code;
 use resource_abi::Handle;
@@ -14,10 +14,10 @@ use std::thread::Builder;
 use std::time::Duration;
 
 /// How long a thread may go on that follows an event which is no longer wanted.
-const LOOK_PERIOD: Duration = Duration::from_millis(500);
+const EVENT_POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// What the thread is to do.
-pub(crate) enum Order {
+pub(crate) enum Command {
     Open(Open),
     Entry(Entry),
     Control(Control),
@@ -31,46 +31,49 @@ pub(crate) struct Resource {
     /// `Terminate` was called since the last `Online` or `Offline`.
     terminated: AtomicBool,
     /// Counts what ends the meaning of an event: a new start, and every end.
-    lives: AtomicU64,
-    orders: Sender<(u64, Order)>,
+    generation: AtomicU64,
+    commands: Sender<(u64, Command)>,
 }
 
 /// What `Open` was given, which lives until `Close`.
-struct Given {
+struct OpenArgs {
     name: Vec<u16>,
     key: Handle,
 }
 
 impl Resource {
     pub(crate) fn start(library: &'static Library, number: u32) -> Arc<Resource> {
-        let (orders, taken) = channel();
+        let (commands, receiver) = channel();
         let (id, terminated) = (AtomicPtr::default(), AtomicBool::new(false));
-        let resource = Arc::new(Resource { library, number, id, terminated, lives: AtomicU64::new(0), orders });
-        let own = Arc::clone(&resource);
-        Builder::new().name(format!("resource {number}")).spawn(move || own.serve(&taken)).expect("a thread starts");
+        let resource = Arc::new(Resource { library, number, id, terminated, generation: AtomicU64::new(0), commands });
+        let this = Arc::clone(&resource);
+        Builder::new()
+            .name(format!("resource {number}"))
+            .spawn(move || this.serve(&receiver))
+            .expect("a thread starts");
         resource
     }
 
     /// To be done when all is done that came before it.
-    pub(crate) fn order(&self, call: u64, order: Order) {
+    pub(crate) fn submit(&self, call: u64, command: Command) {
         // After `Close` no call waits for an answer.
-        let _ = self.orders.send((call, order));
+        let _ = self.commands.send((call, command));
     }
 
     /// Calls `Terminate` at once, whatever is under way.
     pub(crate) fn terminate(self: Arc<Resource>, call: u64) {
         self.terminated.store(true, Ordering::SeqCst);
-        self.lives.fetch_add(1, Ordering::SeqCst);
+        self.generation.fetch_add(1, Ordering::SeqCst);
         let terminate = move || {
             // SAFETY: it is open, and is not closed before this has returned.
             unsafe { (self.library.functions.terminate)(self.id()) };
-            self.answer(call, 0);
+            self.reply(call, 0);
         };
         Builder::new().name("terminate".into()).spawn(terminate).expect("a thread starts");
     }
 
     /// Whether everything of the resource has to end.
-    pub(crate) fn has_to_end(&self) -> bool {
+    pub(crate) fn is_terminated(&self) -> bool {
         self.terminated.load(Ordering::SeqCst)
     }
 
@@ -78,29 +81,29 @@ impl Resource {
         self.id.load(Ordering::SeqCst)
     }
 
-    fn answer(&self, call: u64, code: u32) {
-        tell(self.number, from_library::Message::Returned(Returned { call, code, ..Returned::default() }));
+    fn reply(&self, call: u64, code: u32) {
+        send(self.number, from_library::Message::Returned(Returned { call, code, ..Returned::default() }));
     }
 
-    fn serve(self: Arc<Resource>, orders: &Receiver<(u64, Order)>) {
-        let mut given = Given { name: vec![0], key: null_mut() };
-        for (call, order) in orders {
-            match order {
-                Order::Open(open) => {
-                    let returned = self.open(&open, &mut given).err().unwrap_or_default();
-                    tell(self.number, from_library::Message::Returned(Returned { call, ..returned }));
+    fn serve(self: Arc<Resource>, commands: &Receiver<(u64, Command)>) {
+        let mut args = OpenArgs { name: vec![0], key: null_mut() };
+        for (call, command) in commands {
+            match command {
+                Command::Open(open) => {
+                    let returned = self.open(&open, &mut args).err().unwrap_or_default();
+                    send(self.number, from_library::Message::Returned(Returned { call, ..returned }));
                 }
-                Order::Entry(Entry::Close) => {
-                    self.close(&given);
-                    return self.answer(call, 0);
+                Command::Entry(Entry::Close) => {
+                    self.close(&args);
+                    return self.reply(call, 0);
                 }
-                Order::Entry(entry) => self.answer(call, self.enter(entry)),
-                Order::Control(asked) => control::ask_resource(self.library, &self, call, asked),
+                Command::Entry(entry) => self.reply(call, self.call_entry_point(entry)),
+                Command::Control(request) => control::call_resource(self.library, &self, call, request),
             }
         }
     }
 
-    fn open(&self, open: &Open, given: &mut Given) -> Result<(), Returned> {
+    fn open(&self, open: &Open, args: &mut OpenArgs) -> Result<(), Returned> {
         let handle = without_provenance_mut(self.number as usize);
         if let Some(set) = self.library.set_environment {
             let variables: Vec<CString> =
@@ -110,14 +113,14 @@ impl Resource {
             unsafe { set(handle, list.as_ptr()) };
         }
         if let Some(cluster) = &self.library.cluster {
-            given.key = cluster.open_resource(&open.key).map_err(|code| {
+            args.key = cluster.open_resource(&open.key).map_err(|code| {
                 let message = format!("the key {} of the cluster's database cannot be opened: {code}", open.key);
                 Returned { code: code.number(), message, ..Returned::default() }
             })?;
         }
-        given.name = message::units(&open.name);
+        args.name = format_message::to_wide(&open.name);
         // SAFETY: name and key are kept until `Close`.
-        let id = unsafe { self.library.functions.open(given.name.as_ptr(), given.key, handle) };
+        let id = unsafe { self.library.functions.open(args.name.as_ptr(), args.key, handle) };
         self.id.store(id, Ordering::SeqCst);
         if !id.is_null() {
             return Ok(());
@@ -128,21 +131,21 @@ impl Resource {
         Err(Returned { code: code.number(), message, ..Returned::default() })
     }
 
-    fn enter(self: &Arc<Self>, entry: Entry) -> u32 {
+    fn call_entry_point(self: &Arc<Self>, entry: Entry) -> u32 {
         let (functions, id) = (&self.library.functions, self.id());
         // SAFETY: it is open: the resource host asks for nothing before.
         unsafe {
             match entry {
                 Entry::Online => {
                     self.terminated.store(false, Ordering::SeqCst);
-                    self.lives.fetch_add(1, Ordering::SeqCst);
+                    self.generation.fetch_add(1, Ordering::SeqCst);
                     let (code, event) = functions.online(id);
-                    self.follow(event);
+                    self.watch_event(event);
                     code
                 }
                 Entry::Offline => {
                     self.terminated.store(false, Ordering::SeqCst);
-                    self.lives.fetch_add(1, Ordering::SeqCst);
+                    self.generation.fetch_add(1, Ordering::SeqCst);
                     functions.offline(id)
                 }
                 Entry::LooksAlive => u32::from((functions.looks_alive)(id) != 0),
@@ -155,29 +158,30 @@ impl Resource {
     }
 
     /// Tells when an event is signalled that the library has given for a failure. Null is none.
-    pub(crate) fn follow(self: &Arc<Self>, event: Handle) {
-        let (own, event, life) = (Arc::clone(self), event.addr(), self.lives.load(Ordering::SeqCst));
+    pub(crate) fn watch_event(self: &Arc<Self>, event: Handle) {
+        let (this, event, current_generation) =
+            (Arc::clone(self), event.addr(), self.generation.load(Ordering::SeqCst));
         let Some(cluster) = self.library.cluster.as_ref().filter(|_| event != 0) else { return };
-        tell(self.number, from_library::Message::Event(false));
-        let follow = move || {
+        send(self.number, from_library::Message::Event(false));
+        let watch = move || {
             let mut waited = Some(false);
-            while waited == Some(false) && own.lives.load(Ordering::SeqCst) == life {
-                waited = cluster.wait(event, LOOK_PERIOD);
+            while waited == Some(false) && this.generation.load(Ordering::SeqCst) == current_generation {
+                waited = cluster.wait(event, EVENT_POLL_INTERVAL);
             }
             if waited == Some(true) {
-                tell(own.number, from_library::Message::Event(true));
+                send(this.number, from_library::Message::Event(true));
             }
         };
-        Builder::new().name("event".into()).spawn(follow).expect("a thread starts");
+        Builder::new().name("event".into()).spawn(watch).expect("a thread starts");
     }
 
-    fn close(&self, given: &Given) {
+    fn close(&self, args: &OpenArgs) {
         if !self.id().is_null() {
             // SAFETY: it is open, and nothing else of it runs.
             unsafe { (self.library.functions.close)(self.id()) };
         }
-        if let Some(cluster) = self.library.cluster.as_ref().filter(|_| !given.key.is_null()) {
-            cluster.close_key(given.key);
+        if let Some(cluster) = self.library.cluster.as_ref().filter(|_| !args.key.is_null()) {
+            cluster.close_key(args.key);
         }
         if let Some(host) = HOST.get() {
             lock(&host.resources).remove(&self.number);

@@ -1,7 +1,7 @@
 //! The agents of this machine.
 
-use crate::Unreadable;
-use crate::refused::check_allowed;
+use crate::MetadataError;
+use crate::unsupported::check_allowed;
 use resource_types::ocf::AgentName;
 use std::path::Path;
 use std::sync::Mutex;
@@ -9,23 +9,23 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// An agent, and what is known of it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Listed {
+pub struct InstalledAgent {
     pub agent: AgentName,
-    pub meaning: String,
+    pub description: String,
     /// Why no cluster can run it.
     pub refused: Option<String>,
 }
 
 /// All there are, in the order of their names. Each is asked what it is, as many at a time as the machine has processors.
-pub fn installed() -> Vec<Listed> {
-    let agents = names();
+pub fn installed() -> Vec<InstalledAgent> {
+    let agents = agent_names();
     let (next, found) = (AtomicUsize::new(0), Mutex::new(Vec::new()));
     let workers = std::thread::available_parallelism().map_or(1, usize::from);
     std::thread::scope(|scope| {
         for _ in 0..workers {
             scope.spawn(|| {
                 while let Some(agent) = agents.get(next.fetch_add(1, Ordering::Relaxed)) {
-                    let listed = look_at(agent);
+                    let listed = inspect(agent);
                     found.lock().expect("no worker panics").push(listed);
                 }
             });
@@ -36,31 +36,31 @@ pub fn installed() -> Vec<Listed> {
     found
 }
 
-fn look_at(agent: &AgentName) -> Listed {
-    let (meaning, refused) = match crate::read(agent) {
+fn inspect(agent: &AgentName) -> InstalledAgent {
+    let (description, refused) = match crate::read_metadata(agent) {
         Ok(definition) => {
-            (definition.meaning.clone(), check_allowed(agent, &definition).err().map(|refused| refused.why))
+            (definition.description.clone(), check_allowed(agent, &definition).err().map(|refused| refused.why))
         }
-        Err(Unreadable::NotInstalled) => (String::new(), Some("it was removed just now".to_owned())),
-        Err(Unreadable::Broken(why)) => (String::new(), Some(why)),
+        Err(MetadataError::NotInstalled) => (String::new(), Some("it was removed just now".to_owned())),
+        Err(MetadataError::Invalid(why)) => (String::new(), Some(why)),
     };
-    Listed { agent: agent.clone(), meaning, refused }
+    InstalledAgent { agent: agent.clone(), description, refused }
 }
 
-fn names() -> Vec<AgentName> {
-    let root = AgentName::providers();
-    let mut names = Vec::new();
+fn agent_names() -> Vec<AgentName> {
+    let root = AgentName::providers_directory();
+    let mut agent_names = Vec::new();
     for provider in files_in(&root) {
         for name in files_in(&root.join(&provider)) {
             // Others are no agents: helpers and backups have such names.
-            names.extend(AgentName::parse(&format!("ocf:{provider}:{name}")).ok());
+            agent_names.extend(AgentName::parse(&format!("ocf:{provider}:{name}")).ok());
         }
     }
-    names.sort();
-    names
+    agent_names.sort();
+    agent_names
 }
 
-fn files_in(folder: &Path) -> Vec<String> {
-    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
+fn files_in(directory: &Path) -> Vec<String> {
+    let entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
     entries.filter_map(|entry| entry.file_name().into_string().ok()).collect()
 }

@@ -1,8 +1,8 @@
 //! The service's side: starts a host and holds the two connections to it.
 
-use crate::program;
+use crate::subcommands;
 use model::{BootTime, Incarnation};
-use resource_types::environment::{INCARNATION, NODE_DIR};
+use resource_types::context::environment::{INCARNATION, NODE_DIR};
 use rustix::io::Errno;
 use rustix::pipe::{PipeFlags, pipe_with};
 use std::io;
@@ -26,7 +26,7 @@ pub struct LeaseSender(OwnedFd);
 
 impl LeaseSender {
     /// The writing end of a running host's pipe, from a predecessor that was this process.
-    pub fn of(pipe: OwnedFd) -> LeaseSender {
+    pub fn from_pipe(pipe: OwnedFd) -> LeaseSender {
         LeaseSender(pipe)
     }
 
@@ -48,23 +48,23 @@ impl LeaseSender {
 }
 
 /// Starts `quorate resource-host` from the program that runs now. `state_dir` must exist and be the same path as in Hello,
-/// once it is made canonical, for [`crate::remains::end`] to find it later.
+/// once it is made canonical, for [`crate::leftovers::end`] to find it later.
 pub fn launch(state_dir: &Path, incarnation: Incarnation) -> io::Result<Launched> {
-    launch_program(&program::own_program()?, state_dir, incarnation)
+    launch_program(&subcommands::own_program()?, state_dir, incarnation)
 }
 
 /// As [`launch`], for a program other than the caller's that understands the same subcommands.
 pub fn launch_program(program: &Path, state_dir: &Path, incarnation: Incarnation) -> io::Result<Launched> {
     let state_dir: PathBuf = std::fs::canonicalize(state_dir)?;
-    let (socket, theirs) = UnixStream::pair()?;
+    let (socket, child_end) = UnixStream::pair()?;
     socket.set_nonblocking(true)?;
     let (lease_reader, lease_writer) = pipe_with(PipeFlags::CLOEXEC)?;
     rustix::io::ioctl_fionbio(&lease_writer, true)?;
     let child = Command::new(program)
-        .arg(program::HOST)
+        .arg(subcommands::HOST)
         .env(NODE_DIR, &state_dir)
         .env(INCARNATION, incarnation.to_string())
-        .stdin(Stdio::from(OwnedFd::from(theirs)))
+        .stdin(Stdio::from(OwnedFd::from(child_end)))
         .stdout(Stdio::from(lease_reader))
         .process_group(0)
         .spawn()?;

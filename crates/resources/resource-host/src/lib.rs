@@ -10,74 +10,33 @@
 //!
 //! For the service: [`launch`] starts a host, [`wire`] is its protocol, [`released`] its last word, [`remains`] cleans up
 //! after an earlier life. To read the host itself start at `host`, then `monitor`, `process`, `children` and `subreaper`, `addresses` and
-//! `keeper`, `services`, `disks`, then `letting_go` and `guard`.
+//! `keeper`, `services`, `disks`, then `releasing` and `guard`.
 
-mod addresses;
-mod cgroup;
-mod changed;
-mod checkpoints;
-mod children;
-mod clock;
-mod controls;
-mod descriptors;
-mod disks;
-mod equipment;
-mod exec;
-pub mod guard;
-mod guard_link;
-mod held_group;
-mod held_service;
+mod async_fd;
 mod host;
-mod identity;
-mod inherited;
-mod job;
-mod keeper;
 pub mod launch;
-mod lease;
-mod leased_address;
-mod letting_go;
+pub mod lease;
+pub mod leftovers;
 mod libraries;
-mod maintenance;
 mod monitor;
-mod names;
+mod network;
 mod outbox;
-mod output;
-mod polling;
-mod probe_port;
-mod probes;
 mod process;
-mod procfs;
-mod program;
 pub mod qmp;
-mod readable;
-mod receivers;
+pub mod realtime;
 pub mod released;
-pub mod remains;
-mod reporter;
-mod served_address;
 mod services;
-mod shared_programs;
-mod slow;
-mod start_message;
-mod subreaper;
-mod subreaper_link;
-mod sweep;
-mod template;
-mod terminations;
-mod unused_output;
-pub mod urgent;
+mod storage;
+mod subcommands;
 pub mod versions;
-mod volumes;
-mod watchdog;
 pub mod wire;
-mod write_out;
 
-pub use cgroup::check as check_cgroups;
-pub use clock::boot_now;
 pub use host::run;
-pub use procfs::{own_children, own_descendants};
-pub use program::{disk_command, installed_program};
-pub use watchdog::VARIABLE as WATCHDOG;
+pub use lease::clock::boot_now;
+pub use lease::watchdog::VARIABLE as WATCHDOG;
+pub use process::cgroup::check as check_cgroups;
+pub use process::procfs::{own_children, own_descendants};
+pub use subcommands::{disk_command, installed_program};
 
 use std::process::ExitCode;
 
@@ -87,20 +46,22 @@ pub const PROTOCOL: u32 = 1;
 pub const PROTOCOLS: &[u32] = &[1];
 
 /// Asks a program what it understands, without starting anything: see [`versions`].
-pub const VERSIONS: &str = "--versions";
+pub const VERSIONS_FLAG: &str = "--versions";
 
 /// Runs the internal subcommand that this process was started for; `None` when it was started for something else. To be
 /// called first thing in `main`: before threads, signal handlers and open files.
 pub fn dispatch() -> Option<ExitCode> {
     let mut arguments = std::env::args_os().skip(1);
     match arguments.next()?.to_str()? {
-        program::HOST if arguments.next().is_some_and(|argument| argument == VERSIONS) => Some(versions::print()),
-        program::HOST => Some(host::run()),
-        program::GUARD => Some(guard::run()),
-        program::SUBREAPER => Some(template::run()),
-        program::LIBRARY => Some(library_host::run(arguments)),
-        program::DISK => Some(block_device::program::run(arguments)),
-        program::VOLUME => Some(shared_volume::program::run(arguments)),
+        subcommands::HOST if arguments.next().is_some_and(|argument| argument == VERSIONS_FLAG) => {
+            Some(versions::print())
+        }
+        subcommands::HOST => Some(host::run()),
+        subcommands::GUARD => Some(lease::guard::run()),
+        subcommands::SUBREAPER => Some(process::subreaper::fork_server::run()),
+        subcommands::LIBRARY => Some(library_host::run(arguments)),
+        subcommands::DISK => Some(block_device::subcommand::run(arguments)),
+        subcommands::VOLUME => Some(shared_volume::subcommand::run(arguments)),
         _ => None,
     }
 }

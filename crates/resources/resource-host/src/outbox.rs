@@ -15,7 +15,7 @@ pub(crate) struct Outbox {
     messages: RefCell<VecDeque<Bytes>>,
     logs: RefCell<VecDeque<Bytes>>,
     log_bytes: Cell<usize>,
-    logs_left_out: Cell<u64>,
+    logs_dropped: Cell<u64>,
     closed: Cell<bool>,
     filled: Notify,
 }
@@ -29,18 +29,18 @@ impl Outbox {
     /// A line of an application, or of the host itself when `resource` is empty.
     pub(crate) fn log(&self, resource: &[u8], stream: Stream, line: &str) {
         if self.log_bytes.get() > LOG_BYTES_MAX {
-            self.logs_left_out.set(self.logs_left_out.get() + 1);
+            self.logs_dropped.set(self.logs_dropped.get() + 1);
             return;
         }
-        let left_out = self.logs_left_out.take();
-        if left_out > 0 {
-            self.push_log(&[], Stream::Host, &format!("{left_out} lines were left out: they were not taken in time"));
+        let dropped = self.logs_dropped.take();
+        if dropped > 0 {
+            self.push_log(&[], Stream::Host, &format!("{dropped} lines were left out: they were not taken in time"));
         }
         self.push_log(resource, stream, line);
     }
 
     /// The host's own words.
-    pub(crate) fn say(&self, line: &str) {
+    pub(crate) fn log_host(&self, line: &str) {
         self.log(&[], Stream::Host, line);
     }
 
@@ -89,7 +89,7 @@ mod tests {
     use crate::wire::FrameReader;
 
     #[tokio::test(flavor = "current_thread")]
-    async fn a_service_that_does_not_read_costs_bounded_room() {
+    async fn log_buffer_is_bounded_when_the_service_does_not_read() {
         let outbox = Outbox::default();
         let line = "x".repeat(1000);
         for _ in 0..10_000 {
@@ -99,14 +99,14 @@ mod tests {
         let (mut near, far) = tokio::io::duplex(4096);
         let reading = async {
             let mut reader = FrameReader::new(far);
-            let mut taken = 0;
+            let mut received = 0;
             loop {
                 let Some(FromHost { message: Some(from_host::Message::Log(log)) }) = reader.next().await.unwrap()
                 else {
                     panic!("only lines were sent")
                 };
-                taken += 1;
-                if taken == 100 {
+                received += 1;
+                if received == 100 {
                     outbox.log(&[], Stream::Host, "later");
                 }
                 if log.line.contains("were left out") {
@@ -114,7 +114,7 @@ mod tests {
                 }
             }
         };
-        let told = tokio::select! { () = outbox.deliver(&mut near) => panic!("ended"), told = reading => told };
-        assert!(told.starts_with(|c: char| c.is_ascii_digit()), "{told}");
+        let notice = tokio::select! { () = outbox.deliver(&mut near) => panic!("ended"), notice = reading => notice };
+        assert!(notice.starts_with(|c: char| c.is_ascii_digit()), "{notice}");
     }
 }

@@ -7,32 +7,34 @@ use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 
 /// All that it says until it has answered a command. What a processor can do takes 10 KB.
-const ANSWER_BYTES_MAX: u64 = 256 * 1024;
+const RESPONSE_BYTES_MAX: u64 = 256 * 1024;
 
 /// QEMU has one at a time at each socket.
-pub struct Conversation {
+pub struct QmpConnection {
     socket: PathBuf,
-    said: Lines<BufReader<Take<OwnedReadHalf>>>,
+    lines: Lines<BufReader<Take<OwnedReadHalf>>>,
     writing: OwnedWriteHalf,
 }
 
-impl Conversation {
-    pub async fn begin(socket: &Path) -> Result<Conversation, String> {
+impl QmpConnection {
+    pub async fn connect(socket: &Path) -> Result<QmpConnection, String> {
         let connected = UnixStream::connect(socket).await;
-        let (reading, writing) = connected.map_err(|error| no_answer(socket, &error))?.into_split();
-        let said = BufReader::new(reading.take(ANSWER_BYTES_MAX)).lines();
-        Ok(Conversation { socket: socket.to_owned(), said, writing })
+        let (reading, writing) = connected.map_err(|error| io_failure(socket, &error))?.into_split();
+        let lines = BufReader::new(reading.take(RESPONSE_BYTES_MAX)).lines();
+        Ok(QmpConnection { socket: socket.to_owned(), lines, writing })
     }
 
     /// Answers with the line that has the answer. Greetings and events come between the answers.
-    pub async fn ask(&mut self, line: &str) -> Result<String, String> {
-        self.said.get_mut().get_mut().set_limit(ANSWER_BYTES_MAX);
-        let no_answer = |error: io::Error| no_answer(&self.socket, &error);
-        self.writing.write_all(format!("{line}\n").as_bytes()).await.map_err(no_answer)?;
+    pub async fn execute(&mut self, line: &str) -> Result<String, String> {
+        self.lines.get_mut().get_mut().set_limit(RESPONSE_BYTES_MAX);
+        let failure = |error: io::Error| io_failure(&self.socket, &error);
+        self.writing.write_all(format!("{line}\n").as_bytes()).await.map_err(failure)?;
         loop {
-            match self.said.next_line().await.map_err(no_answer)? {
-                Some(answer) if answer.contains("\"return\"") => return Ok(answer),
-                Some(answer) if answer.contains("\"error\"") => return Err(format!("{line} was refused: {answer}")),
+            match self.lines.next_line().await.map_err(failure)? {
+                Some(response) if response.contains("\"return\"") => return Ok(response),
+                Some(response) if response.contains("\"error\"") => {
+                    return Err(format!("{line} was refused: {response}"));
+                }
                 Some(_) => {}
                 None => return Err(format!("{} was closed", self.socket.display())),
             }
@@ -40,43 +42,43 @@ impl Conversation {
     }
 }
 
-fn no_answer(socket: &Path, error: &io::Error) -> String {
+fn io_failure(socket: &Path, error: &io::Error) -> String {
     format!("{} does not answer: {error}", socket.display())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::probes::NetworkProbes;
+    use crate::network::probes::NetworkProbes;
     use resource_types::Probes;
     use std::time::Duration;
 
     #[tokio::test(flavor = "current_thread")]
-    async fn each_command_is_answered_before_the_next_one() {
-        let folder = tempfile::tempdir().unwrap();
-        let socket = folder.path().join("qmp");
+    async fn commands_are_executed_in_sequence() {
+        let directory = tempfile::tempdir().unwrap();
+        let socket = directory.path().join("qmp");
         let listener = tokio::net::UnixListener::bind(&socket).unwrap();
-        let serving = async {
+        let server = async {
             loop {
                 let (connection, _) = listener.accept().await.unwrap();
                 let (reading, mut writing) = connection.into_split();
                 writing.write_all(b"{\"QMP\": {}}\n").await.unwrap();
-                let mut asked = BufReader::new(reading).lines();
-                while let Some(line) = asked.next_line().await.unwrap() {
-                    let answer =
+                let mut commands = BufReader::new(reading).lines();
+                while let Some(line) = commands.next_line().await.unwrap() {
+                    let response =
                         if line == "bad" { "{\"error\": {}}\n" } else { "{\"event\": \"X\"}\n{\"return\": {}}\n" };
-                    writing.write_all(answer.as_bytes()).await.unwrap();
+                    writing.write_all(response.as_bytes()).await.unwrap();
                 }
             }
         };
-        let asking = async {
+        let client = async {
             let limit = Duration::from_secs(20);
-            let answer = NetworkProbes.command(&socket, &["a", "b"], limit).await;
-            assert_eq!(answer.as_deref(), Ok("{\"return\": {}}"));
-            let refused = NetworkProbes.command(&socket, &["a", "bad"], limit).await.unwrap_err();
+            let response = NetworkProbes.qmp_command(&socket, &["a", "b"], limit).await;
+            assert_eq!(response.as_deref(), Ok("{\"return\": {}}"));
+            let refused = NetworkProbes.qmp_command(&socket, &["a", "bad"], limit).await.unwrap_err();
             assert!(refused.contains("bad was refused"), "{refused}");
-            assert!(NetworkProbes.command(&folder.path().join("no"), &["a"], limit).await.is_err());
+            assert!(NetworkProbes.qmp_command(&directory.path().join("no"), &["a"], limit).await.is_err());
         };
-        tokio::select! { () = asking => {}, () = serving => unreachable!() }
+        tokio::select! { () = client => {}, () = server => unreachable!() }
     }
 }

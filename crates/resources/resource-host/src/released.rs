@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_signed_is_read_and_verified() {
+    fn signed_release_round_trips_and_verifies() {
         let seed = [9; 32];
         let signed = sign(&example(3), &seed).unwrap();
         let received = decode(&signed.to_datagram().unwrap()).unwrap();
@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn no_changed_bit_passes() {
+    fn any_flipped_bit_fails_verification() {
         let seed = [1; 32];
         let key = public_key(&seed).unwrap();
         let datagram = sign(&example(1), &seed).unwrap().to_datagram().unwrap();
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_datagram_is_refused() {
+    fn malformed_datagram_is_rejected() {
         let datagram = sign(&example(2), &[1; 32]).unwrap().to_datagram().unwrap();
         assert_eq!(decode(&[]), Err(Malformed));
         assert_eq!(decode(&datagram[1..]), Err(Malformed));
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn too_many_groups_make_no_datagram() {
+    fn too_many_groups_do_not_fit_a_datagram() {
         assert!(sign(&example(2_700), &[1; 32]).unwrap().to_datagram().is_some());
         assert!(sign(&example(2_800), &[1; 32]).unwrap().to_datagram().is_none());
     }

@@ -57,11 +57,11 @@ impl<R: AsyncRead + Unpin> FrameReader<R> {
     }
 
     /// Goes on where another reader stopped, which had read this much and not understood it yet.
-    pub fn continued(from: R, unread: &[u8]) -> FrameReader<R> {
+    pub fn resume(from: R, unread: &[u8]) -> FrameReader<R> {
         FrameReader { from, buffer: BytesMut::from(unread) }
     }
 
-    /// For [`FrameReader::continued`].
+    /// For [`FrameReader::resume`].
     pub fn unread(&self) -> &[u8] {
         &self.buffer
     }
@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[tokio::test(flavor = "current_thread")]
-    async fn messages_arrive_whole_however_they_are_cut() {
+    async fn messages_are_reassembled_at_any_split() {
         let bytes: Vec<u8> = (1..=3).flat_map(|pid| encode_frame(&ready(pid)).to_vec()).collect();
         for cut in 0..bytes.len() {
             let (first, second) = bytes.split_at(cut);
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[tokio::test(flavor = "current_thread")]
-    async fn another_reader_goes_on_wherever_one_stopped() {
+    async fn reader_resumes_at_any_split() {
         let bytes: Vec<u8> = (1..=3).flat_map(|pid| encode_frame(&ready(pid)).to_vec()).collect();
         for cut in 0..bytes.len() {
             let (mut near, far) = tokio::io::duplex(1_024);
@@ -133,7 +133,7 @@ mod tests {
             }
             near.write_all(&bytes[cut..]).await.unwrap();
             let unread = first.unread().to_vec();
-            let mut second = FrameReader::continued(first.from, &unread);
+            let mut second = FrameReader::resume(first.from, &unread);
             for pid in read + 1..=3 {
                 assert_eq!(second.next::<FromHost>().await.unwrap(), Some(ready(pid)), "cut at {cut}");
             }
@@ -142,7 +142,7 @@ mod tests {
 
     /// It was killed while it wrote, and before it had read what it was sent.
     #[tokio::test(flavor = "current_thread")]
-    async fn a_side_that_died_is_gone_and_what_it_said_is_heard() {
+    async fn complete_messages_of_a_dead_peer_are_delivered() {
         let (mut near, mut far) = tokio::net::UnixStream::pair().unwrap();
         near.write_all(b"unread").await.unwrap();
         let second = encode_frame(&ready(2));
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[tokio::test(flavor = "current_thread")]
-    async fn what_is_no_message_is_an_error() {
+    async fn oversized_or_malformed_frame_is_an_error() {
         let mut oversized = FrameReader::new(&[0xff, 0xff, 0xff, 0xff, 0][..]);
         assert!(matches!(oversized.next::<FromHost>().await, Err(WireError::TooLong(0xffff_ffff))));
         let mut malformed = FrameReader::new(&[0, 0, 0, 2, 0xff, 0xff][..]);

@@ -54,7 +54,7 @@ pub struct BuiltInType {
     /// It comes online without the provider that it asks for too, and then only holds its name.
     pub name_only: bool,
     /// Private properties that an online resource takes at once.
-    pub taken_at_once: &'static [&'static str],
+    pub reconfigurable: &'static [&'static str],
     /// Control codes that an online resource carries out.
     pub controls: &'static [u32],
     /// What its resources may leave on a node whose processes are gone. It has no default: a wrong one would run something twice.
@@ -85,7 +85,7 @@ impl BuiltInType {
             looks_alive_poll_interval_ms: 5000,
             is_alive_poll_interval_ms: 60_000,
             name_only: false,
-            taken_at_once: &[],
+            reconfigurable: &[],
             controls: &[],
             leftover,
             migrates: false,
@@ -93,7 +93,7 @@ impl BuiltInType {
     }
 
     /// What it starts may run where the resource host cannot end it, as by `systemctl start`: only its `terminate` does.
-    pub fn starts_elsewhere(&self) -> bool {
+    pub fn may_outlive_host(&self) -> bool {
         !matches!(self.leftover, LeftoverRule::Always(Leftover::Nothing))
     }
 
@@ -118,7 +118,7 @@ pub fn find(name: &str) -> Option<&'static BuiltInType> {
 
 /// What a resource host runs for resources of a type: the built-in type, or that of an agent (`ocf:heartbeat:pgsql`).
 pub fn implementation(type_name: &str) -> Option<&'static BuiltInType> {
-    if AgentName::is_one(type_name) { Some(&ocf::TYPE) } else { find(type_name) }
+    if AgentName::is_agent_type(type_name) { Some(&ocf::TYPE) } else { find(type_name) }
 }
 
 /// The private properties of a resource type known to this version; none of any other type.

@@ -73,13 +73,13 @@ impl ResourceSettings<'_> {
     /// What [`LEFTOVER`] says. A mistyped word counts as the strictest one.
     pub(crate) fn declared(&self) -> Option<Leftover> {
         let word = Some(self.text(LEFTOVER)).filter(|word| !word.is_empty() && self.has_level(Version::THIRD))?;
-        Some(Leftover::from_word(word).unwrap_or(Leftover::Exclusive))
+        Some(Leftover::parse(word).unwrap_or(Leftover::Exclusive))
     }
 }
 
 impl Leftover {
     /// A value of [`LEFTOVER`].
-    pub fn from_word(word: &str) -> Option<Leftover> {
+    pub fn parse(word: &str) -> Option<Leftover> {
         let words = [("none", Leftover::Nothing), ("service", Leftover::Service), ("exclusive", Leftover::Exclusive)];
         words.into_iter().find(|(known, _)| known.eq_ignore_ascii_case(word.trim())).map(|(_, leftover)| leftover)
     }
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn built_in_types() {
+    fn leftovers_of_built_in_types() {
         check("Generic Application", &[], [Nothing; 2]);
         check("Generic Script", &[], [Service; 2]);
         check("File Share", &[], [Nothing; 2]);
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_system_is_exclusive_unless_it_is_known_to_be_shared() {
+    fn file_system_is_exclusive_unless_known_to_be_shared() {
         let agent = "ocf:heartbeat:Filesystem";
         check(agent, &[], [Exclusive; 2]);
         check(agent, &[("fstype", "xfs")], [Exclusive; 2]);
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn agents() {
+    fn leftovers_of_agents() {
         check("ocf:heartbeat:pgsql", &[], [Service; 2]);
         check("ocf:heartbeat:exportfs", &[], [Exclusive; 2]);
         check("ocf:heartbeat:ZFS", &[], [Exclusive; 2]);
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_declared_counts() {
+    fn declared_leftover_overrides_default() {
         for type_name in ["Generic Script", "ocf:mine:keeper"] {
             check(type_name, &[(LEFTOVER, "None")], [Service, Nothing]);
             check(type_name, &[(LEFTOVER, "exclusive")], [Service, Exclusive]);
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_harm_others_is_always_terminated() {
+    fn harmful_leftovers_are_always_terminated() {
         let none = Value::Dword(0);
         let limit = |leftover: Leftover, set: Option<&Value>| leftover.terminate_limit_ms(set, 300_000);
         assert_eq!(limit(Service, Some(&none)), 0);

@@ -7,66 +7,43 @@
 //!
 //! Start reading at [`ResourceType`], then [`context`], then `types/generic_application.rs`.
 
-pub mod address;
 mod built_in;
-mod command_line;
 pub mod context;
-mod description;
-pub mod disk;
-pub mod environment;
-mod file_system;
-mod first_of;
-mod health_check;
-mod installed;
-mod last_words;
+mod exec;
 mod leftover;
-mod load_balancer;
-pub mod machine_image;
-mod machine_storage;
-pub mod names;
-mod network_names;
-mod nfs;
+mod mount_properties;
 pub mod ocf;
-pub mod probe;
-pub mod process;
-pub mod resource_limit;
-pub mod shared_program;
-mod shared_volume;
-mod short_command;
-mod signal;
-mod smb;
-pub mod standing;
-mod start;
-mod surroundings;
-pub mod system_service;
-mod types;
-mod user_path;
+pub mod placeholder;
+mod race;
+pub mod types;
 
-pub use address::{AddressLease, AddressOrder, Addresses, LeaseFacts, LeaseOrder, NetworkChoice, ServedAddress};
 pub use built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass, find, implementation, private_properties};
-pub use command_line::{CommandLineError, split_command_line};
-pub use context::{Context, Means, NodeIdentity, Reporter, resource_directory};
-pub use description::Description;
-pub use disk::{
-    CHECK_DISK, GROUP_DISKS, NODE_IS_SILENT, SHARED_VOLUME, VOLUME_MEMBERS, WITNESS_DISK, member_name, volume_place,
-    volume_places,
+pub use context::address::{
+    AddressLease, AddressSpec, Addresses, DhcpLeaseInfo, DhcpLeaseSpec, NetworkChoice, ServedAddress,
 };
-pub use disk::{DiskOrder, Disks, FileSystemCheck, MountOrder, Reservation};
+pub use context::disk::{
+    CHECK_DISK, GROUP_DISKS, NODE_IS_SILENT, SHARED_VOLUME, VOLUME_MEMBERS, WITNESS_DISK, member_name,
+    volume_directory, volumes_directory,
+};
+pub use context::disk::{DiskSpec, Disks, FileSystemCheck, MountSpec, Reservation};
+pub use context::dns_names::{DnsRecordSpec, NameBackend, Names, Registration};
+pub use context::network_names::{NetworkNames, aliases};
+pub use context::probe::{ProbeResponder, ProbeTarget, Probes};
+pub use context::process::{Exit, Identity, Process, ProcessCommand, Processes, Stream};
+pub use context::shared_program::{SharedProgram, SharedProgramSpec};
+pub use context::start::Start;
+pub use context::status_update::StatusUpdate;
+pub use context::system_service::{HeldCgroup, RunningService, ServiceSpec, SystemServices};
+pub use context::{Capabilities, Context, NodeIdentity, Reporter, resource_directory};
+pub use exec::command_line::{CommandLineError, split_command_line};
 pub use leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
-pub use names::{NameOrder, NamePlace, Names, Registration};
-pub use network_names::{NetworkNames, aliases};
-pub use probe::{ProbeAnswers, Probes, Question};
-pub use process::{Exit, Identity, Process, ProcessCommand, Processes, Stream};
-pub use shared_program::{SharedOrder, SharedProgram};
-pub use smb::check_share_name;
-pub use start::Start;
-pub use system_service::{HeldGroup, RunningService, ServiceOrder, SystemServices};
+pub use types::file_share::smb::check_share_name;
 pub use types::{ADDRESS_TYPES, CLOUD_WITNESS, FILE_SHARE_WITNESS, POWER_AGENT, SHARE_PATH};
 pub use types::{
     BUILT_IN_TYPES, DNS_RECORDS, GENERIC_SERVICE, NETWORK_NAME, REGISTER_DNS_RECORDS, RENEW_LEASE, SERVICE_NAME,
     check_power_agent, check_service_name,
 };
-pub use types::{DISK_ID, DRBD, DRBD_RESOURCE, DrbdCopies, MOUNT_POINTS, PHYSICAL_DISK};
+pub use types::{DISK_ID, DRBD, DRBD_RESOURCE, DrbdReplicas, MOUNT_POINTS, PHYSICAL_DISK};
 pub use types::{FILE_SHARE, FILE_SHARE_ADDRESSES, FILE_SHARE_PROTOCOL, FILE_SHARE_SERVER};
 pub use types::{MACHINE_MEMORY, MACHINE_MIGRATION, VIRTUAL_MACHINE};
 
@@ -119,18 +96,18 @@ pub trait ResourceType {
     fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()>;
 
     /// Whether an online resource can change to these private properties without a restart.
-    fn takes(&self, _context: &Context, _properties: &[(String, Value)]) -> bool {
+    fn can_reconfigure(&self, _context: &Context, _properties: &[(String, Value)]) -> bool {
         false
     }
 
-    /// Takes over private properties that [`ResourceType::takes`] has allowed. A failure does not fail the resource: they count at the next start.
-    fn change<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
+    /// Takes over private properties that [`ResourceType::can_reconfigure`] has allowed. A failure does not fail the resource: they count at the next start.
+    fn reconfigure<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async { Ok(()) })
     }
 
     /// Ends when the online resource is seen to have failed, without being asked. A type that has this is not polled by
     /// `looks_alive`, unless that tells more. May be dropped and called again at any time.
-    fn failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
+    fn watch_failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
         None
     }
 
@@ -141,7 +118,7 @@ pub trait ResourceType {
     }
 
     /// Whether `looks_alive` tells more than `failure`.
-    fn looks_closer(&self) -> bool {
+    fn needs_looks_alive(&self) -> bool {
         false
     }
 }

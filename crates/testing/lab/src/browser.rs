@@ -11,25 +11,25 @@ use std::process::{Command, Stdio};
 /// # Panics
 ///
 /// If the script fails.
-pub fn script(path: &Path, variables: &[(&str, &str)], mut told: impl FnMut(&str)) {
-    let folder = path.parent().and_then(Path::parent).expect("a script is in a folder of the page");
-    let Some(chromium) = crate::or_skip(programs(folder)) else { return };
+pub fn run_script(path: &Path, variables: &[(&str, &str)], mut on_line: impl FnMut(&str)) {
+    let dir = path.parent().and_then(Path::parent).expect("a script is in a folder of the page");
+    let Some(chromium) = crate::or_skip(find_chromium(dir)) else { return };
     let mut command = Command::new("node");
     command.arg(path).envs(variables.iter().copied()).env("CHROMIUM", chromium).stdout(Stdio::piped());
     let mut child = command.spawn().expect("node runs");
     for line in BufReader::new(child.stdout.take().expect("piped")).lines().map_while(Result::ok) {
         println!("{line}");
-        told(&line);
+        on_line(&line);
     }
     let status = child.wait().expect("it is our child");
     assert!(status.success(), "{}: {status}", path.display());
 }
 
 /// Where Chromium is.
-fn programs(folder: &Path) -> Result<std::path::PathBuf, Skip> {
+fn find_chromium(dir: &Path) -> Result<std::path::PathBuf, Skip> {
     find("node")?;
-    if !folder.join("node_modules/playwright-core").exists() {
-        return Err(Skip(format!("Playwright is missing: npm ci --prefix {}", folder.display())));
+    if !dir.join("node_modules/playwright-core").exists() {
+        return Err(Skip(format!("Playwright is missing: npm ci --prefix {}", dir.display())));
     }
     find("chromium")
 }

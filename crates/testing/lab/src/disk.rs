@@ -11,75 +11,75 @@ use std::process::{Child, Command, Stdio};
 
 /// How a disk does its work.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Health {
-    Well,
+pub enum DiskCondition {
+    Healthy,
     /// Nothing more can be written to it.
     Full,
     /// It hangs for most of the time.
     Slow,
     /// It answers nothing. After a minute it goes on by itself.
-    Hangs,
+    Hung,
 }
 
 #[derive(Debug)]
 pub(crate) struct Disk {
     /// Where the node has it.
-    pub place: String,
+    pub mount_point: String,
     pub image: PathBuf,
-    keeper: Child,
-    said: BufReader<std::process::ChildStdout>,
+    controller: Child,
+    stdout: BufReader<std::process::ChildStdout>,
 }
 
 impl Disk {
     /// `files` is the node's folder.
-    pub fn make(files: &Path, place: &str) -> Result<Disk, Skip> {
-        let failed = |error: std::io::Error| Skip(format!("a disk for {place}: {error}"));
-        let (image, own) = (files.join("disk"), files.join("disk.mounted"));
-        std::fs::create_dir_all(&own).map_err(failed)?;
-        let mut keeper = Command::new(find("unshare")?)
+    pub fn create(files: &Path, mount_point: &str) -> Result<Disk, Skip> {
+        let failed = |error: std::io::Error| Skip(format!("a disk for {mount_point}: {error}"));
+        let (image, private_mount) = (files.join("disk"), files.join("disk.mounted"));
+        std::fs::create_dir_all(&private_mount).map_err(failed)?;
+        let mut controller = Command::new(find("unshare")?)
             .args(["--mount", "--propagation", "private", "--"])
             .arg(tool()?)
             .arg("disk")
-            .args([&image, &own])
+            .args([&image, &private_mount])
             // As with holders: it has to tidy up after Ctrl-C.
             .process_group(0)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
             .map_err(failed)?;
-        let said = BufReader::new(keeper.stdout.take().expect("piped"));
-        let mut disk = Disk { place: place.to_owned(), image, keeper, said };
-        disk.wait_for_answer()?;
+        let stdout = BufReader::new(controller.stdout.take().expect("piped"));
+        let mut disk = Disk { mount_point: mount_point.to_owned(), image, controller, stdout };
+        disk.wait_for_reply()?;
         Ok(disk)
     }
 
-    pub fn set(&mut self, health: Health) -> Result<(), Skip> {
-        let word = match health {
-            Health::Well => "well",
-            Health::Full => "full",
-            Health::Slow => "slow",
-            Health::Hangs => "hangs",
+    pub fn set(&mut self, condition: DiskCondition) -> Result<(), Skip> {
+        let command = match condition {
+            DiskCondition::Healthy => "well",
+            DiskCondition::Full => "full",
+            DiskCondition::Slow => "slow",
+            DiskCondition::Hung => "hangs",
         };
-        let input = self.keeper.stdin.as_mut().expect("piped, and taken at the end only");
-        writeln!(input, "{word}").map_err(|error| Skip(format!("the keeper of a disk has ended: {error}")))?;
-        self.wait_for_answer()
+        let input = self.controller.stdin.as_mut().expect("piped, and taken at the end only");
+        writeln!(input, "{command}").map_err(|error| Skip(format!("the keeper of a disk has ended: {error}")))?;
+        self.wait_for_reply()
     }
 
-    fn wait_for_answer(&mut self) -> Result<(), Skip> {
+    fn wait_for_reply(&mut self) -> Result<(), Skip> {
         let mut line = String::new();
-        let read = self.said.read_line(&mut line);
+        let read = self.stdout.read_line(&mut line);
         let is_done = read.is_ok() && line.trim_end() == "done";
         if is_done {
             Ok(())
         } else {
-            Err(Skip(format!("the disk for {} cannot be had so: {}", self.place, line.trim_end())))
+            Err(Skip(format!("the disk for {} cannot be had so: {}", self.mount_point, line.trim_end())))
         }
     }
 }
 
 impl Drop for Disk {
     fn drop(&mut self) {
-        drop(self.keeper.stdin.take());
-        let _ = self.keeper.wait();
+        drop(self.controller.stdin.take());
+        let _ = self.controller.wait();
     }
 }

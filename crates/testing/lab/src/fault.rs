@@ -15,18 +15,18 @@ const DEADLINE: Duration = Duration::from_secs(10);
 
 /// Which network a fault is about.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Which {
+pub enum Networks {
     Client,
     Heartbeat,
     Both,
 }
 
-impl Which {
+impl Networks {
     fn letters(self) -> &'static [&'static str] {
         match self {
-            Which::Client => &["c"],
-            Which::Heartbeat => &["h"],
-            Which::Both => &["c", "h"],
+            Networks::Client => &["c"],
+            Networks::Heartbeat => &["h"],
+            Networks::Both => &["c", "h"],
         }
     }
 }
@@ -35,23 +35,23 @@ impl Which {
 /// All of these do when the kernel refuses: a fault that did not happen must not pass for one that was survived.
 impl Lab {
     /// The machine's cable is pulled: its interface loses its carrier.
-    pub fn link_down(&self, machine: &str, which: Which) {
-        self.ports(machine, which, |port, _| format!("link set {port} down"));
+    pub fn link_down(&self, machine: &str, networks: Networks) {
+        self.configure_ports(machine, networks, |port, _| format!("link set {port} down"));
     }
 
     /// The machine is cut off and cannot see it: its ports leave their bridges, and its interfaces keep their carrier.
-    pub fn isolate(&self, machine: &str, which: Which) {
-        self.ports(machine, which, |port, _| format!("link set {port} nomaster"));
+    pub fn isolate(&self, machine: &str, networks: Networks) {
+        self.configure_ports(machine, networks, |port, _| format!("link set {port} nomaster"));
     }
 
     /// Undoes [`Lab::link_down`] and [`Lab::isolate`].
-    pub fn heal(&self, machine: &str, which: Which) {
-        self.ports(machine, which, |port, letter| format!("link set {port} master br{letter} up"));
+    pub fn heal(&self, machine: &str, networks: Networks) {
+        self.configure_ports(machine, networks, |port, letter| format!("link set {port} master br{letter} up"));
     }
 
-    fn ports(&self, machine: &str, which: Which, line: impl Fn(&str, &str) -> String) {
+    fn configure_ports(&self, machine: &str, networks: Networks, line: impl Fn(&str, &str) -> String) {
         let mut lines = String::new();
-        for letter in which.letters().iter().filter(|letter| machine != CLIENT || **letter == "c") {
+        for letter in networks.letters().iter().filter(|letter| machine != CLIENT || **letter == "c") {
             let _ = writeln!(lines, "{}", line(&format!("{letter}-{machine}"), letter));
         }
         self.switch.ip(&lines).unwrap_or_else(|error| panic!("{machine}: {error}"));
@@ -60,7 +60,7 @@ impl Lab {
     /// The node loses its power. It is cut off an instant before it ends, because a dying kernel would say goodbye for its
     /// programs (closed connections), which a machine without power does not.
     pub fn power_off(&self, node: &str) {
-        self.isolate(node, Which::Both);
+        self.isolate(node, Networks::Both);
         self.node(node).kill();
     }
 
@@ -79,7 +79,7 @@ impl Lab {
     }
 
     /// Each packet that crosses the switch is lost with this probability, in per cent; 0 is none. Needs `nft`.
-    pub fn loss(&self, percent: u8) -> Result<(), Skip> {
+    pub fn set_packet_loss(&self, percent: u8) -> Result<(), Skip> {
         assert!(percent <= 100, "{percent} % is more than all");
         // `add` before `delete`: the table need not be there.
         let mut rules = String::from("add table bridge lab; delete table bridge lab;");
@@ -94,8 +94,8 @@ impl Lab {
     }
 
     /// SIGSTOP to each process of the node that is picked. Pid 1 goes on.
-    pub fn freeze(&self, node: &str, pick: impl Fn(&Process) -> bool) -> Vec<Process> {
-        self.node(node).signal(Signal::STOP, pick)
+    pub fn freeze(&self, node: &str, filter: impl Fn(&Process) -> bool) -> Vec<Process> {
+        self.node(node).signal(Signal::STOP, filter)
     }
 
     /// SIGCONT to everything on the node.

@@ -8,12 +8,12 @@ use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-const START_DEADLINE: Duration = Duration::from_secs(20);
-const END_DEADLINE: Duration = Duration::from_secs(10);
+const START_TIMEOUT: Duration = Duration::from_secs(20);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// What `unshare` is told for each kind of machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Kind {
+pub(crate) enum MachineKind {
     /// The first one: everything else is made inside its user namespace, where there is one.
     Switch,
     /// A network of its own, nothing else.
@@ -27,7 +27,7 @@ pub(crate) struct Holder {
     child: Child,
     /// The first process inside, as the host numbers it.
     pid: u32,
-    kind: Kind,
+    kind: MachineKind,
     /// Whether there is a user namespace to enter.
     in_user_namespace: bool,
 }
@@ -35,7 +35,7 @@ pub(crate) struct Holder {
 impl Holder {
     /// `within` is the switch, for all but the switch itself.
     pub(crate) fn start(
-        kind: Kind,
+        kind: MachineKind,
         in_user_namespace: bool,
         within: Option<&Holder>,
         hold: &[&str],
@@ -50,11 +50,11 @@ impl Holder {
                 command
             }
         };
-        if in_user_namespace && kind == Kind::Switch {
+        if in_user_namespace && kind == MachineKind::Switch {
             command.args(["--user", "--map-root-user"]);
         }
         command.arg("--net");
-        if let Kind::Node { clock_ahead } = kind {
+        if let MachineKind::Node { clock_ahead } = kind {
             if clock_ahead != 0 {
                 let seconds = clock_ahead.to_string();
                 command.args(["--time", "--boottime", &seconds, "--monotonic", &seconds]);
@@ -77,10 +77,10 @@ impl Holder {
         if read.is_err() || line.trim_end() != "ready" {
             drop(child.stdin.take());
             let output = child.wait_with_output().map_err(|error| Skip(error.to_string()))?;
-            let said = String::from_utf8_lossy(&output.stderr);
-            return Err(Skip(format!("namespaces cannot be made ({command:?}): {}", said.trim())));
+            let stderr = String::from_utf8_lossy(&output.stderr);
+            return Err(Skip(format!("namespaces cannot be made ({command:?}): {}", stderr.trim())));
         }
-        let pid = if matches!(kind, Kind::Node { .. }) { only_child(child.id())? } else { child.id() };
+        let pid = if matches!(kind, MachineKind::Node { .. }) { only_child(child.id())? } else { child.id() };
         Ok(Holder { child, pid, kind, in_user_namespace })
     }
 
@@ -95,7 +95,7 @@ impl Holder {
             command.args(["--preserve-credentials", "--user"]);
         }
         command.args(["--target", &self.pid.to_string(), "--net"]);
-        if let Kind::Node { clock_ahead } = self.kind {
+        if let MachineKind::Node { clock_ahead } = self.kind {
             command.args(["--mount", "--pid", "--uts", "--ipc"]);
             if clock_ahead != 0 {
                 command.arg("--time");
@@ -132,8 +132,8 @@ impl Holder {
     /// SIGKILL to the first process inside. With a pid namespace nothing inside outlives it.
     pub(crate) fn kill(&mut self) {
         // Once it has ended, for example because the node was killed before, any other process may have its number.
-        let runs = matches!(self.child.try_wait(), Ok(None));
-        if let Some(pid) = Pid::from_raw(self.pid.cast_signed()).filter(|_| runs) {
+        let is_running = matches!(self.child.try_wait(), Ok(None));
+        if let Some(pid) = Pid::from_raw(self.pid.cast_signed()).filter(|_| is_running) {
             // It may have ended by itself just now.
             let _ = kill_process(pid, Signal::KILL);
         }
@@ -141,14 +141,14 @@ impl Holder {
     }
 
     /// Lets it end in its own time, by the end of the pipe.
-    pub(crate) fn end(&mut self) {
+    pub(crate) fn stop(&mut self) {
         drop(self.child.stdin.take());
         self.wait();
     }
 
     fn wait(&mut self) {
-        let ended = wait::within(END_DEADLINE, || self.child.try_wait().map_or(Some(()), |status| status.map(|_| ())));
-        if ended.is_none() {
+        let exited = wait::within(EXIT_TIMEOUT, || self.child.try_wait().map_or(Some(()), |status| status.map(|_| ())));
+        if exited.is_none() {
             let _ = self.child.kill();
             let _ = self.child.wait();
         }
@@ -157,7 +157,7 @@ impl Holder {
 
 /// `unshare --fork` has one child: pid 1 of the new namespace.
 fn only_child(parent: u32) -> Result<u32, Skip> {
-    wait::within(START_DEADLINE, || {
+    wait::within(START_TIMEOUT, || {
         let children = std::fs::read_to_string(format!("/proc/{parent}/task/{parent}/children")).ok()?;
         children.split_whitespace().next()?.parse().ok()
     })

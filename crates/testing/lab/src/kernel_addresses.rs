@@ -13,7 +13,7 @@ const INTERVAL: Duration = Duration::from_millis(10);
 
 /// From this instant on these nodes had the address.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Holders {
+pub struct AddressHolders {
     /// CLOCK_MONOTONIC.
     pub since_ns: u64,
     pub nodes: Vec<&'static str>,
@@ -21,7 +21,7 @@ pub struct Holders {
 
 /// Looks every 10 ms.
 pub struct KernelAddresses {
-    changes: Arc<Mutex<Vec<Holders>>>,
+    changes: Arc<Mutex<Vec<AddressHolders>>>,
     stop: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
 }
@@ -31,16 +31,16 @@ impl KernelAddresses {
     pub fn watch(lab: &Lab, address: IpAddr) -> KernelAddresses {
         let nodes: Vec<(&'static str, u32)> =
             lab.nodes().iter().filter_map(|node| Some((node.name(), node.pid()?))).collect();
-        let (changes, stop) = (Arc::new(Mutex::new(Vec::<Holders>::new())), Arc::new(AtomicBool::new(false)));
-        let (to, until) = (Arc::clone(&changes), Arc::clone(&stop));
+        let (changes, stop) = (Arc::new(Mutex::new(Vec::<AddressHolders>::new())), Arc::new(AtomicBool::new(false)));
+        let (recorded, stopped) = (Arc::clone(&changes), Arc::clone(&stop));
         let thread = std::thread::spawn(move || {
-            while !until.load(Ordering::Relaxed) {
+            while !stopped.load(Ordering::Relaxed) {
                 let has = |pid: u32| is_local(pid, address);
                 let nodes: Vec<&'static str> =
                     nodes.iter().filter(|(_, pid)| has(*pid)).map(|(name, _)| *name).collect();
-                let mut changes = to.lock().expect("nobody panics with it");
+                let mut changes = recorded.lock().expect("nobody panics with it");
                 if changes.last().is_none_or(|last| last.nodes != nodes) {
-                    changes.push(Holders { since_ns: monotonic_ns(), nodes });
+                    changes.push(AddressHolders { since_ns: monotonic_ns(), nodes });
                 }
                 drop(changes);
                 std::thread::sleep(INTERVAL);
@@ -49,16 +49,16 @@ impl KernelAddresses {
         KernelAddresses { changes, stop, thread: Some(thread) }
     }
 
-    pub fn changes(&self) -> Vec<Holders> {
+    pub fn changes(&self) -> Vec<AddressHolders> {
         self.changes.lock().expect("nobody panics with it").clone()
     }
 
     /// Milliseconds in the window at which more than one node had it.
-    pub fn double_ms(&self, from_ns: u64, to_ns: u64) -> u64 {
+    pub fn duplicate_ms(&self, from_ns: u64, to_ns: u64) -> u64 {
         let changes = self.changes();
         let ends = changes.iter().skip(1).map(|next| next.since_ns).chain([u64::MAX]);
-        let double = changes.iter().zip(ends).filter(|(holders, _)| holders.nodes.len() > 1);
-        double.map(|(holders, end)| end.min(to_ns).saturating_sub(holders.since_ns.max(from_ns))).sum::<u64>()
+        let duplicates = changes.iter().zip(ends).filter(|(holders, _)| holders.nodes.len() > 1);
+        duplicates.map(|(holders, end)| end.min(to_ns).saturating_sub(holders.since_ns.max(from_ns))).sum::<u64>()
             / 1_000_000
     }
 }
@@ -104,7 +104,7 @@ mod tests {
     use super::fib_has_local;
 
     #[test]
-    fn a_route_to_an_address_is_no_address() {
+    fn fib_route_is_not_a_local_address() {
         let trie = "Local:\n  +-- 0.0.0.0/0 3 0 5\n     |-- 10.77.0.1\n        /32 host LOCAL\n     |-- 10.77.0.100\n        /32 universe UNICAST\n     \
                     |-- 10.77.0.255\n        /32 link BROADCAST\n";
         assert!(fib_has_local(trie, "10.77.0.1"));

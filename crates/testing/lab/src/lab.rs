@@ -1,9 +1,9 @@
 //! The lab as a whole: made, and removed whatever happens.
 
-use crate::holder::{Holder, Kind};
+use crate::holder::{Holder, MachineKind};
 use crate::node::Node;
 use crate::programs::{Skip, find, permitted_real_time, tool};
-use crate::wiring::{self, ALL_NODES, NODES};
+use crate::topology::{self, ALL_NODES, NODES};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -19,7 +19,7 @@ pub enum Privilege {
 /// Three nodes, or as many as were asked for, their switch and the clients. When it is dropped nothing of it is left.
 #[derive(Debug)]
 pub struct Lab {
-    folder: PathBuf,
+    dir: PathBuf,
     privilege: Privilege,
     nodes: Vec<Node>,
     client: Holder,
@@ -40,7 +40,7 @@ impl Lab {
     /// When these are none, or more than five.
     pub fn with_nodes(count: usize) -> Result<Lab, Skip> {
         let is_root = rustix::process::geteuid().is_root();
-        Lab::make(if is_root { Privilege::Root } else { Privilege::UserNamespace }, count)
+        Lab::create(if is_root { Privilege::Root } else { Privilege::UserNamespace }, count)
     }
 
     /// A lab for a test, or `None` after [`crate::skip()`].
@@ -55,33 +55,33 @@ impl Lab {
         crate::or_skip(Lab::with_nodes(count))
     }
 
-    pub fn with(privilege: Privilege) -> Result<Lab, Skip> {
-        Lab::make(privilege, NODES.len())
+    pub fn with_privilege(privilege: Privilege) -> Result<Lab, Skip> {
+        Lab::create(privilege, NODES.len())
     }
 
-    fn make(privilege: Privilege, count: usize) -> Result<Lab, Skip> {
+    fn create(privilege: Privilege, count: usize) -> Result<Lab, Skip> {
         assert!((1..=ALL_NODES.len()).contains(&count), "{count} nodes");
         for program in ["unshare", "nsenter", "ip"] {
             find(program)?;
         }
         tool()?;
         let in_user_namespace = privilege == Privilege::UserNamespace;
-        let folder = tempfile::Builder::new().prefix("quorate-lab-").tempdir().map_err(|e| Skip(e.to_string()))?;
-        let text = folder.path().to_str().ok_or_else(|| Skip("the temporary folder's name is no text".to_owned()))?;
-        let switch = Holder::start(Kind::Switch, in_user_namespace, None, &["switch", text])?;
+        let dir = tempfile::Builder::new().prefix("quorate-lab-").tempdir().map_err(|e| Skip(e.to_string()))?;
+        let text = dir.path().to_str().ok_or_else(|| Skip("the temporary folder's name is no text".to_owned()))?;
+        let switch = Holder::start(MachineKind::Switch, in_user_namespace, None, &["switch", text])?;
         // From here on the switch's holder removes the folder: it may have files that only it may remove.
-        let folder = folder.keep();
-        switch.ip(&wiring::switch_lines())?;
+        let dir = dir.keep();
+        switch.ip(&topology::switch_commands())?;
         let client = start_client(&switch, in_user_namespace, "client", "10.77.0.250", "fd77::fa")?;
         let mut direct_clients = Vec::new();
         for number in 1..=count as u8 {
             let (name, v4, v6) =
-                (wiring::direct_client(number), format!("10.77.0.24{number}"), format!("fd77::f1:{number}"));
+                (topology::direct_client(number), format!("10.77.0.24{number}"), format!("fd77::f1:{number}"));
             direct_clients.push(start_client(&switch, in_user_namespace, &name, &v4, &v6)?);
         }
         let named = ALL_NODES.iter().zip(1u8..).take(count);
-        let nodes = named.map(|(name, number)| Node::new(name, number, &folder, in_user_namespace)).collect();
-        let lab = Lab { privilege, nodes, client, direct_clients, switch, folder };
+        let nodes = named.map(|(name, number)| Node::new(name, number, &dir, in_user_namespace)).collect();
+        let lab = Lab { privilege, nodes, client, direct_clients, switch, dir };
         for node in lab.nodes() {
             node.start(&lab.switch)?;
         }
@@ -118,8 +118,8 @@ impl Lab {
     }
 
     /// The lab's own folder. The same path in all nodes, and gone with the lab.
-    pub fn folder(&self) -> &Path {
-        &self.folder
+    pub fn dir(&self) -> &Path {
+        &self.dir
     }
 }
 
@@ -132,9 +132,9 @@ impl Drop for Lab {
             node.kill();
             node.remove_disk();
         }
-        self.client.end();
-        self.direct_clients.iter_mut().for_each(Holder::end);
-        self.switch.end();
+        self.client.stop();
+        self.direct_clients.iter_mut().for_each(Holder::stop);
+        self.switch.stop();
     }
 }
 
@@ -158,10 +158,10 @@ impl Lab {
 }
 
 fn start_client(switch: &Holder, in_user_namespace: bool, name: &str, v4: &str, v6: &str) -> Result<Holder, Skip> {
-    let holder = Holder::start(Kind::Client, in_user_namespace, Some(switch), &["client"])?;
+    let holder = Holder::start(MachineKind::Client, in_user_namespace, Some(switch), &["client"])?;
     let last = v4.rsplit('.').next().and_then(|number| number.parse::<u8>().ok()).unwrap_or(0);
     let mac = format!("02:00:00:00:4c:{last:02x}");
-    switch.ip(&wiring::cable_lines("c", name, "eth0", &mac, holder.pid()))?;
-    holder.ip(&wiring::client_lines(v4, v6))?;
+    switch.ip(&topology::veth_commands("c", name, "eth0", &mac, holder.pid()))?;
+    holder.ip(&topology::client_commands(v4, v6))?;
     Ok(holder)
 }

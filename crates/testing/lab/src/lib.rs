@@ -13,11 +13,9 @@
 //! for disks `mkfs.ext4` (e2fsprogs) and a loop device.
 
 pub mod browser;
-pub mod bucket;
-pub mod commits;
-mod cut;
 mod disk;
 mod executable;
+pub mod fake_s3;
 mod fault;
 mod holder;
 mod kernel_addresses;
@@ -26,6 +24,8 @@ mod lease;
 mod namespace;
 mod node;
 pub mod outage;
+mod partition;
+pub mod postgres;
 mod probe;
 mod process;
 mod programs;
@@ -33,22 +33,24 @@ pub mod quorate;
 pub mod services;
 mod settings;
 mod skip;
+mod topology;
 pub mod wait;
-mod wiring;
 
 pub use crate::lab::{Lab, Privilege};
-pub use cut::{Cut, Traffic};
-pub use disk::Health;
+pub use disk::DiskCondition;
 pub use executable::{copy_program, write_script};
-pub use fault::{CLIENT, Which};
-pub use kernel_addresses::{Holders, KernelAddresses};
+pub use fault::{CLIENT, Networks};
+pub use kernel_addresses::{AddressHolders, KernelAddresses};
 pub use lease::Lease;
 pub use namespace::in_network_namespace;
 pub use node::Node;
-pub use outage::{Answer, Outage, Stream, first_answer, last_request_answered, outage, unanswered};
+pub use outage::{
+    Outage, ProbeResponse, Stream, count_unanswered, first_response_ns, last_answered_request_ns, outage,
+};
+pub use partition::{Cut, Traffic};
 pub use probe::{Probe, monotonic_ns};
-pub use process::{Process, kill, processes_naming};
-pub use programs::{Skip, built, tool};
+pub use process::{Process, kill, processes_mentioning};
+pub use programs::{Skip, tool, workspace_binary};
 pub use services::{Service, Services};
 pub use skip::{or_skip, program_or_skip, root_or_skip, skip, skipped};
-pub use wiring::{NODES, client_address, heartbeat_address};
+pub use topology::{NODES, client_address, heartbeat_address};

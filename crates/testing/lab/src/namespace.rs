@@ -5,19 +5,19 @@ use std::io::Write;
 use std::process::Command;
 
 /// Set in the process that runs the body of a test.
-const INSIDE: &str = "QUORATE_TEST_IN_NAMESPACE";
+const INSIDE_VARIABLE: &str = "QUORATE_TEST_IN_NAMESPACE";
 
 /// Runs `body` in a new network namespace: the test program starts itself there with only `test`. Skipped where no namespace can be made.
 ///
 /// # Panics
 /// If the test fails there.
 pub fn in_network_namespace(test: &str, body: impl FnOnce()) {
-    if std::env::var_os(INSIDE).is_some() {
+    if std::env::var_os(INSIDE_VARIABLE).is_some() {
         return body();
     }
     let Some(mut unshare) = crate::or_skip(unshare()) else { return };
     unshare.arg(std::env::current_exe().expect("a test is a program"));
-    unshare.args([test, "--exact", "--include-ignored", "--nocapture", "--test-threads=1"]).env(INSIDE, "1");
+    unshare.args([test, "--exact", "--include-ignored", "--nocapture", "--test-threads=1"]).env(INSIDE_VARIABLE, "1");
     let output = unshare.output().expect("unshare starts");
     let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(stdout.contains("1 passed") && output.status.success(), "{test}:\n{stdout}\n{stderr}");

@@ -1,11 +1,11 @@
 //! One machine: what runs in it and how it is started.
 
-use crate::disk::{Disk, Health};
-use crate::holder::{Holder, Kind};
+use crate::disk::{Disk, DiskCondition};
+use crate::holder::{Holder, MachineKind};
 use crate::process::{self, Process};
 use crate::programs::{Skip, tool};
+use crate::topology;
 use crate::wait;
-use crate::wiring;
 use rustix::process::Signal;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -32,11 +32,11 @@ pub struct Node {
 }
 
 impl Node {
-    pub(crate) fn new(name: &'static str, number: u8, folder: &Path, in_user_namespace: bool) -> Node {
+    pub(crate) fn new(name: &'static str, number: u8, dir: &Path, in_user_namespace: bool) -> Node {
         Node {
             name,
             number,
-            files: folder.join(name),
+            files: dir.join(name),
             in_user_namespace,
             holder: Mutex::default(),
             disk: Mutex::default(),
@@ -80,8 +80,8 @@ impl Node {
     pub fn write(&self, path: &str, content: &str) -> Result<(), Skip> {
         use std::io::Write;
         let failed = |error: std::io::Error| Skip(format!("{path} on {}: {error}", self.name));
-        if let Some(folder) = Path::new(path).parent().and_then(Path::to_str) {
-            self.run("mkdir", &["-p", folder])?;
+        if let Some(dir) = Path::new(path).parent().and_then(Path::to_str) {
+            self.run("mkdir", &["-p", dir])?;
         }
         let mut tee =
             self.command("tee").arg(path).stdin(Stdio::piped()).stdout(Stdio::null()).spawn().map_err(failed)?;
@@ -104,14 +104,14 @@ impl Node {
             .stdin(Stdio::null())
             .output()
             .expect("nsenter runs");
-        let said = String::from_utf8_lossy(&output.stdout);
-        let pid_inside: u32 = said.trim().parse().unwrap_or_else(|_| {
+        let stdout = String::from_utf8_lossy(&output.stdout);
+        let pid_inside: u32 = stdout.trim().parse().unwrap_or_else(|_| {
             panic!("{}: {command:?}: {}", self.name, String::from_utf8_lossy(&output.stderr).trim());
         });
         wait::until("a spawned process is seen", DEADLINE, || {
             // Its parent goes on as soon as the old program is gone, a moment before the new one has its name and arguments.
-            let is_it = |process: &Process| process.pid_inside == pid_inside && !process.arguments.is_empty();
-            let found = self.processes().into_iter().find(is_it);
+            let is_spawned = |process: &Process| process.pid_inside == pid_inside && !process.arguments.is_empty();
+            let found = self.processes().into_iter().find(is_spawned);
             // It may have ended already; its log says why.
             found.or_else(|| {
                 (!self.is_alive(pid_inside)).then(|| Process {
@@ -135,22 +135,22 @@ impl Node {
 
     /// All its processes but pid 1; none when it is off.
     pub fn processes(&self) -> Vec<Process> {
-        self.pid().map(process::beside).unwrap_or_default()
+        self.pid().map(process::in_namespace_of).unwrap_or_default()
     }
 
     /// Sends a signal to each process that is picked, and answers which these were.
-    pub fn signal(&self, signal: Signal, pick: impl Fn(&Process) -> bool) -> Vec<Process> {
-        let picked: Vec<Process> = self.processes().into_iter().filter(pick).collect();
-        for process in &picked {
+    pub fn signal(&self, signal: Signal, filter: impl Fn(&Process) -> bool) -> Vec<Process> {
+        let matching: Vec<Process> = self.processes().into_iter().filter(filter).collect();
+        for process in &matching {
             process.signal(signal);
         }
-        picked
+        matching
     }
 
     /// SIGKILL to all that are picked, as if at one instant: they are stopped first, so that none sees another one die.
-    pub fn kill_at_once(&self, pick: impl Fn(&Process) -> bool) {
-        let picked = self.signal(Signal::STOP, pick);
-        for process in &picked {
+    pub fn kill_at_once(&self, filter: impl Fn(&Process) -> bool) {
+        let matching = self.signal(Signal::STOP, filter);
+        for process in &matching {
             process.signal(Signal::KILL);
         }
     }
@@ -161,15 +161,15 @@ impl Node {
     }
 
     /// Gives it a disk of its own for what is at `place`, in this life and in all later ones. Needs root.
-    pub fn add_disk(&self, place: &str) -> Result<(), Skip> {
-        *self.disk() = Some(Disk::make(&self.files, place)?);
+    pub fn add_disk(&self, mount_point: &str) -> Result<(), Skip> {
+        *self.disk() = Some(Disk::create(&self.files, mount_point)?);
         self.mount_disk()
     }
 
     /// # Panics
     /// When it has no disk of its own.
-    pub fn set_disk(&self, health: Health) -> Result<(), Skip> {
-        self.disk().as_mut().unwrap_or_else(|| panic!("{} has no disk of its own", self.name)).set(health)
+    pub fn set_disk(&self, condition: DiskCondition) -> Result<(), Skip> {
+        self.disk().as_mut().unwrap_or_else(|| panic!("{} has no disk of its own", self.name)).set(condition)
     }
 
     /// From its next start on its boot clock is so far ahead of the host's, or behind it (`time_namespaces(7)`). Needs root.
@@ -178,11 +178,13 @@ impl Node {
     }
 
     fn mount_disk(&self) -> Result<(), Skip> {
-        let Some((image, place)) = self.disk().as_ref().map(|disk| (disk.image.clone(), disk.place.clone())) else {
+        let Some((image, mount_point)) =
+            self.disk().as_ref().map(|disk| (disk.image.clone(), disk.mount_point.clone()))
+        else {
             return Ok(());
         };
-        self.run("mkdir", &["-p", &place])?;
-        crate::programs::run(self.command("mount").args(["-o", "loop"]).arg(image).arg(place)).map(drop)
+        self.run("mkdir", &["-p", &mount_point])?;
+        crate::programs::run(self.command("mount").args(["-o", "loop"]).arg(image).arg(mount_point)).map(drop)
     }
 
     fn disk(&self) -> MutexGuard<'_, Option<Disk>> {
@@ -197,16 +199,16 @@ impl Node {
     pub(crate) fn start(&self, switch: &Holder) -> Result<(), Skip> {
         std::fs::create_dir_all(&self.files).map_err(|error| Skip(error.to_string()))?;
         let files = self.files.to_str().ok_or_else(|| Skip("the temporary folder's name is no text".to_owned()))?;
-        let kind = Kind::Node { clock_ahead: self.clock_ahead.load(Ordering::Relaxed) };
+        let kind = MachineKind::Node { clock_ahead: self.clock_ahead.load(Ordering::Relaxed) };
         let holder = Holder::start(kind, self.in_user_namespace, Some(switch), &["node", self.name, files])?;
         let eth1 = format!("02:00:00:00:4e:{:02x}", self.number);
-        let eth0 = wiring::client_mac(self.number);
+        let eth0 = topology::client_mac(self.number);
         switch.ip(&format!(
             "{}{}",
-            wiring::cable_lines("c", self.name, "eth0", &eth0, holder.pid()),
-            wiring::cable_lines("h", self.name, "eth1", &eth1, holder.pid()),
+            topology::veth_commands("c", self.name, "eth0", &eth0, holder.pid()),
+            topology::veth_commands("h", self.name, "eth1", &eth1, holder.pid()),
         ))?;
-        holder.ip(&wiring::node_lines(self.number))?;
+        holder.ip(&topology::node_commands(self.number))?;
         *self.holder() = Some(holder);
         self.mount_disk()
     }

@@ -4,10 +4,10 @@
 //! one node each by heart, so that two nodes that would answer at one moment are both seen, whichever the network believes in.
 
 use crate::lab::Lab;
-use crate::outage::{Answer, Stream};
+use crate::outage::{ProbeResponse, Stream};
 use crate::programs::{Skip, find, tool};
+use crate::topology::{ALL_NODES, client_mac};
 use crate::wait;
-use crate::wiring::{ALL_NODES, client_mac};
 use std::collections::BTreeMap;
 use std::io::{Read, Seek, SeekFrom};
 use std::net::{IpAddr, SocketAddr};
@@ -65,9 +65,9 @@ impl Probe {
             let mut command = match lab.real_time_prefix().split_first() {
                 // Found in the host: a client shares its files.
                 Some((chrt, arguments)) => {
-                    let mut with = holder.command(find(chrt)?);
-                    with.args(arguments).arg(tool()?);
-                    with
+                    let mut prefixed = holder.command(find(chrt)?);
+                    prefixed.args(arguments).arg(tool()?);
+                    prefixed
                 }
                 None => holder.command(tool()?),
             };
@@ -81,31 +81,32 @@ impl Probe {
     }
 
     /// Everything recorded so far, by the time of receipt.
-    pub fn answers(&self) -> Vec<Answer> {
-        let mut answers: Vec<Answer> = self.streams.iter().flat_map(|(stream, file, _)| read(*stream, file)).collect();
-        answers.sort_by_key(|answer| answer.received_ns);
-        answers
+    pub fn responses(&self) -> Vec<ProbeResponse> {
+        let mut responses: Vec<ProbeResponse> =
+            self.streams.iter().flat_map(|(stream, file, _)| read(*stream, file)).collect();
+        responses.sort_by_key(|response| response.received_ns);
+        responses
     }
 
     /// The node that answered the client's latest request to this target, if that was in the last 100 ms.
-    pub fn answering(&self, target: usize) -> Option<String> {
-        self.answering_each().remove(&target)
+    pub fn responder(&self, target: usize) -> Option<String> {
+        self.responders().remove(&target)
     }
 
-    /// As [`Probe::answering`], by target. Costs the same however long the client has been asking.
-    pub fn answering_each(&self) -> BTreeMap<usize, String> {
+    /// As [`Probe::responder`], by target. Costs the same however long the client has been asking.
+    pub fn responders(&self) -> BTreeMap<usize, String> {
         const FRESH_NS: u64 = 100_000_000;
         let (stream, file, _) = &self.streams[0];
         // From before the reading, which takes its time.
         let now = monotonic_ns();
         let latest = parse_lines(*stream, &tail(file).unwrap_or_default());
-        let fresh = latest.into_iter().filter(|answer| now < answer.received_ns + FRESH_NS);
-        fresh.map(|answer| (answer.target, answer.node)).collect()
+        let fresh = latest.into_iter().filter(|response| now < response.received_ns + FRESH_NS);
+        fresh.map(|response| (response.target, response.node)).collect()
     }
 
     /// Waits until the client gets its answers from a node that is accepted.
     pub fn wait_for_owner(&self, deadline: Duration, accept: impl Fn(&str) -> bool) -> Option<String> {
-        wait::within(deadline, || self.answering(0).filter(|node| accept(node)))
+        wait::within(deadline, || self.responder(0).filter(|node| accept(node)))
     }
 }
 
@@ -122,19 +123,19 @@ impl Drop for Probe {
 fn fresh_file(lab: &Lab, stream: Stream) -> PathBuf {
     let name = match stream {
         Stream::Client => "client".to_owned(),
-        Stream::Direct(number) => crate::wiring::direct_client(number),
+        Stream::Direct(number) => crate::topology::direct_client(number),
     };
-    lab.folder().join(format!("probe-{name}-{}", uuid::Uuid::new_v4()))
+    lab.dir().join(format!("probe-{name}-{}", uuid::Uuid::new_v4()))
 }
 
 /// Lines as `lab probe` writes them. A last line that is not whole is left out.
-fn read(stream: Stream, file: &std::path::Path) -> Vec<Answer> {
+fn read(stream: Stream, file: &std::path::Path) -> Vec<ProbeResponse> {
     parse_lines(stream, &std::fs::read_to_string(file).unwrap_or_default())
 }
 
-fn parse_lines(stream: Stream, text: &str) -> Vec<Answer> {
-    let whole = text.rfind('\n').map_or("", |end| &text[..end]);
-    whole.lines().filter_map(|line| parse(stream, line)).collect()
+fn parse_lines(stream: Stream, text: &str) -> Vec<ProbeResponse> {
+    let complete = text.rfind('\n').map_or("", |end| &text[..end]);
+    complete.lines().filter_map(|line| parse(stream, line)).collect()
 }
 
 /// The last lines of a file that grows: far more than a probe writes in 100 ms.
@@ -150,15 +151,15 @@ fn tail(file: &std::path::Path) -> std::io::Result<String> {
     Ok(text.split_off(first))
 }
 
-fn parse(stream: Stream, line: &str) -> Option<Answer> {
-    let words: Vec<&str> = line.split(' ').collect();
-    let [received, target, sequence, sent, node, epoch] = words[..] else { return None };
+fn parse(stream: Stream, line: &str) -> Option<ProbeResponse> {
+    let fields: Vec<&str> = line.split(' ').collect();
+    let [received, target, sequence, sent, node, epoch] = fields[..] else { return None };
     let node = match (node, stream) {
         ("?", Stream::Direct(number)) => ALL_NODES[usize::from(number) - 1].to_owned(),
         ("?", Stream::Client) => String::new(),
         (named, _) => named.to_owned(),
     };
-    Some(Answer {
+    Some(ProbeResponse {
         stream,
         target: target.parse().ok()?,
         sequence: sequence.parse().ok()?,

@@ -32,26 +32,26 @@ pub fn kill(pid: u32, signal: Signal) {
 }
 
 /// Living processes whose environment or command line names the folder or something in it, without this one.
-pub fn processes_naming(dir: &Path) -> Vec<u32> {
-    let names = |path: String| fs::read(path).is_ok_and(|content| names_folder(&content, dir));
+pub fn processes_mentioning(dir: &Path) -> Vec<u32> {
+    let mentions = |path: String| fs::read(path).is_ok_and(|content| mentions_dir(&content, dir));
     let Ok(entries) = fs::read_dir("/proc") else { return Vec::new() };
     entries
         .filter_map(|entry| entry.ok()?.file_name().to_str()?.parse::<u32>().ok())
         .filter(|pid| *pid != std::process::id())
-        .filter(|pid| names(format!("/proc/{pid}/environ")) || names(format!("/proc/{pid}/cmdline")))
+        .filter(|pid| mentions(format!("/proc/{pid}/environ")) || mentions(format!("/proc/{pid}/cmdline")))
         .collect()
 }
 
 /// Not one whose name only begins alike, as `node1` and `node10` do.
-fn names_folder(content: &[u8], dir: &Path) -> bool {
+fn mentions_dir(content: &[u8], dir: &Path) -> bool {
     let dir = dir.as_os_str().as_encoded_bytes();
-    let goes_on = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_.".contains(byte);
-    let mut places = content.windows(dir.len()).enumerate().filter(|(_, window)| *window == dir);
-    places.any(|(at, _)| !content.get(at + dir.len()).is_some_and(goes_on))
+    let is_name_byte = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_.".contains(byte);
+    let mut occurrences = content.windows(dir.len()).enumerate().filter(|(_, window)| *window == dir);
+    occurrences.any(|(at, _)| !content.get(at + dir.len()).is_some_and(is_name_byte))
 }
 
 /// Everything in the pid namespace of `first`, without `first` itself and what is only on its way in.
-pub(crate) fn beside(first: u32) -> Vec<Process> {
+pub(crate) fn in_namespace_of(first: u32) -> Vec<Process> {
     let Ok(namespace) = fs::read_link(format!("/proc/{first}/ns/pid")) else { return Vec::new() };
     let Ok(entries) = fs::read_dir("/proc") else { return Vec::new() };
     entries
@@ -66,7 +66,8 @@ pub(crate) fn beside(first: u32) -> Vec<Process> {
 fn read(pid: u32) -> Option<Process> {
     let name = fs::read_to_string(format!("/proc/{pid}/comm")).ok()?.trim_end().to_owned();
     let command_line = fs::read(format!("/proc/{pid}/cmdline")).ok()?;
-    let arguments = command_line.split(|byte| *byte == 0).map(|word| String::from_utf8_lossy(word).into_owned());
+    let arguments =
+        command_line.split(|byte| *byte == 0).map(|argument| String::from_utf8_lossy(argument).into_owned());
     let mut arguments: Vec<String> = arguments.collect();
     // Each word ends with a zero byte, so that the last piece is none.
     arguments.pop();
@@ -85,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_folder_is_not_named_by_a_longer_name() {
+    fn directory_does_not_match_longer_name() {
         let dir = Path::new("/tmp/tests/node1");
         for named in [
             "/tmp/tests/node1",
@@ -93,10 +94,10 @@ mod tests {
             "A=/tmp/tests/node1\0B=",
             "node10 /tmp/tests/node1",
         ] {
-            assert!(names_folder(named.as_bytes(), dir), "{named}");
+            assert!(mentions_dir(named.as_bytes(), dir), "{named}");
         }
         for other in ["", "/tmp/tests/node10/state", "/tmp/tests/node1-refused", "/tmp/tests"] {
-            assert!(!names_folder(other.as_bytes(), dir), "{other}");
+            assert!(!mentions_dir(other.as_bytes(), dir), "{other}");
         }
     }
 }

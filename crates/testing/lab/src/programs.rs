@@ -18,10 +18,10 @@ impl fmt::Display for Skip {
 impl std::error::Error for Skip {}
 
 /// Folders that are on no ordinary user's `PATH`, and hold `ip` and `nft` on Debian.
-const SYSTEM_FOLDERS: &[&str] = &["/usr/sbin", "/sbin", "/usr/local/sbin"];
+const SYSTEM_DIRS: &[&str] = &["/usr/sbin", "/sbin", "/usr/local/sbin"];
 
 /// How to get the programs that a bare Debian lacks.
-const INSTALL: &[(&str, &str)] = &[
+const INSTALL_HINTS: &[(&str, &str)] = &[
     ("aiosmtpd", "pip install aiosmtpd"),
     ("azurite-blob", "npm install --global azurite"),
     ("chromium", "apt-get install chromium"),
@@ -40,13 +40,13 @@ const INSTALL: &[(&str, &str)] = &[
 
 /// `PATH`, and the system folders after it.
 pub(crate) fn search_path() -> String {
-    format!("{}:{}", std::env::var("PATH").unwrap_or_default(), SYSTEM_FOLDERS.join(":"))
+    format!("{}:{}", std::env::var("PATH").unwrap_or_default(), SYSTEM_DIRS.join(":"))
 }
 
 /// Where a program is, or how to install it.
 pub(crate) fn find(name: &str) -> Result<PathBuf, Skip> {
-    std::env::split_paths(&search_path()).map(|folder| folder.join(name)).find(|file| file.is_file()).ok_or_else(|| {
-        match INSTALL.iter().find(|(program, _)| *program == name) {
+    std::env::split_paths(&search_path()).map(|dir| dir.join(name)).find(|file| file.is_file()).ok_or_else(|| {
+        match INSTALL_HINTS.iter().find(|(program, _)| *program == name) {
             Some((_, command)) => Skip(format!("the program {name} is missing: {command}")),
             None => Skip(format!("the program {name} is missing")),
         }
@@ -65,17 +65,17 @@ pub(crate) fn run(command: &mut Command) -> Result<String, Skip> {
 /// The lab's own program (`lab hold`, `probe`, `echo`, `spawn`, `keep`), of the same build as the caller. `QUORATE_LAB_TOOL` names another one.
 pub fn tool() -> Result<&'static Path, Skip> {
     static TOOL: OnceLock<Result<PathBuf, Skip>> = OnceLock::new();
-    let named = || std::env::var_os("QUORATE_LAB_TOOL").map(PathBuf::from);
-    TOOL.get_or_init(|| named().map_or_else(|| built("lab"), Ok)).as_deref().map_err(Clone::clone)
+    let from_env = || std::env::var_os("QUORATE_LAB_TOOL").map(PathBuf::from);
+    TOOL.get_or_init(|| from_env().map_or_else(|| workspace_binary("lab"), Ok)).as_deref().map_err(Clone::clone)
 }
 
 /// A program of this workspace, of the same build as the running test or benchmark.
 ///
 /// Cargo gives the path of a binary only to the tests of its own package, but `cargo test --workspace` builds them all before it runs any test.
-pub fn built(program: &str) -> Result<PathBuf, Skip> {
+pub fn workspace_binary(program: &str) -> Result<PathBuf, Skip> {
     let caller = std::env::current_exe().map_err(|error| Skip(error.to_string()))?;
     // Tests are one folder deeper than programs.
-    let mut candidates = caller.ancestors().skip(1).take(2).map(|folder| folder.join(program));
+    let mut candidates = caller.ancestors().skip(1).take(2).map(|dir| dir.join(program));
     candidates
         .find(|file| file.is_file())
         .ok_or_else(|| Skip(format!("the program {program} is not built: cargo test --workspace --no-run")))

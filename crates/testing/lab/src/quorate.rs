@@ -5,7 +5,7 @@ use crate::lab::Lab;
 use crate::node::Node;
 use crate::process::Process;
 use crate::programs::Skip;
-use crate::wiring::heartbeat_address;
+use crate::topology::heartbeat_address;
 use crate::{settings, wait};
 use serde_json::Value as Json;
 use std::net::SocketAddr;
@@ -55,18 +55,19 @@ pub struct Cluster {
 
 impl Cluster {
     /// A new cluster of the lab's nodes, all of them members.
-    pub fn found(lab: &Lab, binary: &Path) -> Result<Cluster, Skip> {
-        Cluster::found_with(lab, binary, &[])
+    pub fn bootstrap(lab: &Lab, binary: &Path) -> Result<Cluster, Skip> {
+        Cluster::bootstrap_with(lab, binary, &[])
     }
 
-    /// As [`Cluster::found`], with these variables for the services: `NAME=value`.
-    pub fn found_with(lab: &Lab, binary: &Path, environment: &[String]) -> Result<Cluster, Skip> {
+    /// As [`Cluster::bootstrap`], with these variables for the services: `NAME=value`.
+    pub fn bootstrap_with(lab: &Lab, binary: &Path, environment: &[String]) -> Result<Cluster, Skip> {
         let binary = binary.canonicalize().map_err(|error| Skip(format!("{}: {error}", binary.display())))?;
         let cluster = Cluster { binary, environment: environment.to_vec() };
         let address = |node: &Node| SocketAddr::from((heartbeat_address(node.number()), PEER_PORT));
-        let shared = settings::of_cluster("lab", &lab.nodes().iter().map(address).collect::<Vec<_>>());
+        let shared = settings::cluster_section("lab", &lab.nodes().iter().map(address).collect::<Vec<_>>());
         for node in lab.nodes() {
-            let own = settings::of_node(node.number().into(), Path::new(STATE_DIR), Path::new(SOCKET), address(node));
+            let own =
+                settings::node_section(node.number().into(), Path::new(STATE_DIR), Path::new(SOCKET), address(node));
             node.write(SETTINGS, &format!("{own}allow_beyond_loopback = true\n{shared}"))?;
             node.run("mkdir", &["-p", STATE_DIR])?;
             cluster.start(lab, node.name());
@@ -124,23 +125,23 @@ impl Cluster {
     pub fn json(&self, lab: &Lab, node: &str, arguments: &[&str]) -> Result<Json, Skip> {
         let output = self.output(lab, node, arguments).map_err(|error| Skip(error.to_string()))?;
         if !output.status.success() {
-            let said = String::from_utf8_lossy(&output.stderr).trim().to_owned();
-            return Err(Skip(format!("quorate {} on {node}: {said}", arguments.join(" "))));
+            let stderr = String::from_utf8_lossy(&output.stderr).trim().to_owned();
+            return Err(Skip(format!("quorate {} on {node}: {stderr}", arguments.join(" "))));
         }
         serde_json::from_slice(&output.stdout)
             .map_err(|error| Skip(format!("quorate {}: {error}", arguments.join(" "))))
     }
 
     /// As [`Cluster::json`], by the first node that answers: one that is cut off or frozen is not waited for long.
-    pub fn ask(&self, lab: &Lab, arguments: &[&str]) -> Result<Json, Skip> {
-        let mut last = Skip("no node is on".to_owned());
+    pub fn json_any(&self, lab: &Lab, arguments: &[&str]) -> Result<Json, Skip> {
+        let mut last_error = Skip("no node is on".to_owned());
         for node in lab.nodes() {
             match self.json(lab, node.name(), &[&["--timeout", "2s"], arguments].concat()) {
-                Ok(answer) => return Ok(answer),
-                Err(error) => last = error,
+                Ok(response) => return Ok(response),
+                Err(error) => last_error = error,
             }
         }
-        Err(last)
+        Err(last_error)
     }
 
     /// Sets the heartbeat. It is in force when every node has applied it, which the next lease of each proves.
@@ -151,20 +152,20 @@ impl Cluster {
     }
 
     /// Makes the role and brings it online, on some node.
-    pub fn make_role(&self, lab: &Lab, address: Address) -> Result<(), Skip> {
-        let do_it = |arguments: &[&str]| self.json(lab, "n1", arguments).map(drop);
+    pub fn create_role(&self, lab: &Lab, address: Address) -> Result<(), Skip> {
+        let run = |arguments: &[&str]| self.json(lab, "n1", arguments).map(drop);
         // Here nodes are killed again and again on purpose.
-        do_it(&["cluster", "set", "QuarantineThreshold=0"])?;
-        do_it(&["group", "create", GROUP])?;
+        run(&["cluster", "set", "QuarantineThreshold=0"])?;
+        run(&["group", "create", GROUP])?;
         let mut echo: Vec<&str> = lab.real_time_prefix().to_vec();
         let tool = crate::tool()?.to_str().expect("the path of the lab's program is text");
         echo.extend([tool, "echo", ROLE]);
         let echo = echo.join(" ");
         let command_line = match address {
             Address::Resource => {
-                do_it(&["resource", "create", ADDRESS, "--group", GROUP, "--type", "IP Address"])?;
+                run(&["resource", "create", ADDRESS, "--group", GROUP, "--type", "IP Address"])?;
                 let values = ["Address=10.77.0.100", "SubnetMask=255.255.255.0"];
-                do_it(&[&["resource", "set", ADDRESS, "--private"], &values[..]].concat())?;
+                run(&[&["resource", "set", ADDRESS, "--private"], &values[..]].concat())?;
                 echo
             }
             // The kernel announces an address when the hardware address is set, even to what it was.
@@ -173,26 +174,26 @@ impl Cluster {
                  ip link set eth0 address 02:00:00:00:4d:0${{QUORATE_NODE#n}}; exec {echo}'"
             ),
         };
-        do_it(&["resource", "create", APPLICATION, "--group", GROUP, "--type", "Generic Application"])?;
+        run(&["resource", "create", APPLICATION, "--group", GROUP, "--type", "Generic Application"])?;
         let command_line = format!("CommandLine={command_line}");
-        do_it(&["resource", "set", APPLICATION, "--private", &command_line, "CurrentDirectory=/"])?;
+        run(&["resource", "set", APPLICATION, "--private", &command_line, "CurrentDirectory=/"])?;
         if address == Address::Resource {
-            do_it(&["resource", "depend", APPLICATION, "--add", ADDRESS])?;
+            run(&["resource", "depend", APPLICATION, "--add", ADDRESS])?;
         }
-        do_it(&["group", "online", GROUP])?;
+        run(&["group", "online", GROUP])?;
         let online = || self.owner(lab);
         wait::within(DEADLINE, online).map(drop).ok_or_else(|| Skip("the role does not come online".to_owned()))
     }
 
     /// The node that owns the role, while it is online.
     pub fn owner(&self, lab: &Lab) -> Option<String> {
-        let group = self.ask(lab, &["group", "show", GROUP]).ok()?;
+        let group = self.json_any(lab, &["group", "show", GROUP]).ok()?;
         (group["state"] == "Online").then(|| group["owner"].as_str().map(str::to_owned))?
     }
 
     /// The node whose service leads.
     pub fn leader(&self, lab: &Lab) -> Option<String> {
-        let nodes = self.ask(lab, &["node", "list"]).ok()?;
+        let nodes = self.json_any(lab, &["node", "list"]).ok()?;
         let leads = |node: &&Json| node["is_leader"] == true;
         nodes.as_array()?.iter().find(leads)?["name"].as_str().map(str::to_owned)
     }
@@ -207,7 +208,7 @@ impl Cluster {
     /// All nodes are Up and members, and the role is online.
     pub fn is_settled(&self, lab: &Lab) -> bool {
         let up = |node: &Json| node["state"] == "Up";
-        let nodes = self.ask(lab, &["node", "list"]).ok();
+        let nodes = self.json_any(lab, &["node", "list"]).ok();
         nodes.is_some_and(|nodes| {
             nodes.as_array().is_some_and(|list| list.len() == lab.nodes().len() && list.iter().all(up))
         }) && lab.nodes().iter().all(|node| self.is_member(lab, node.name()))
@@ -216,22 +217,22 @@ impl Cluster {
 
     /// The service itself, without resource host and guard.
     pub fn is_service(&self, process: &Process) -> bool {
-        self.is_ours(process) && process.arguments.get(1).is_some_and(|word| word == "serve")
+        self.is_ours(process) && process.arguments.get(1).is_some_and(|argument| argument == "serve")
     }
 
     /// The process that runs the resources.
     pub fn is_resource_host(&self, process: &Process) -> bool {
-        self.is_ours(process) && process.arguments.get(1).is_some_and(|word| word == "resource-host")
+        self.is_ours(process) && process.arguments.get(1).is_some_and(|argument| argument == "resource-host")
     }
 
     /// Service, resource host, guard, and what starts the service again.
     pub fn is_daemon(&self, process: &Process) -> bool {
-        self.is_ours(process) || self.is_keeper(process)
+        self.is_ours(process) || self.is_supervisor(process)
     }
 
     /// What starts the service again when it asks for that, and ends with any other end of it.
-    pub fn is_keeper(&self, process: &Process) -> bool {
-        process.arguments.get(1).is_some_and(|word| word == "keep")
+    pub fn is_supervisor(&self, process: &Process) -> bool {
+        process.arguments.get(1).is_some_and(|argument| argument == "keep")
     }
 
     fn is_ours(&self, process: &Process) -> bool {
@@ -242,14 +243,14 @@ impl Cluster {
     }
 
     /// The group's events, oldest first, as `asked` knows them.
-    pub fn events(&self, lab: &Lab, asked: &str) -> Vec<Json> {
-        let events = self.json(lab, asked, &["events", "--for", &format!("group:{GROUP}")]);
+    pub fn events(&self, lab: &Lab, via: &str) -> Vec<Json> {
+        let events = self.json(lab, via, &["events", "--for", &format!("group:{GROUP}")]);
         events.ok().and_then(|events| events.as_array().cloned()).unwrap_or_default()
     }
 
     /// The phases of the role's latest failover, if the binary records them.
-    pub fn phases(&self, lab: &Lab, asked: &str) -> Json {
-        let events = self.events(lab, asked);
+    pub fn phases(&self, lab: &Lab, via: &str) -> Json {
+        let events = self.events(lab, via);
         let phases = events.iter().rev().find_map(|event| {
             event.get("phases").filter(|phases| phases.as_object().is_some_and(|phases| !phases.is_empty()))
         });
@@ -264,12 +265,12 @@ impl Cluster {
 
 /// Whether no node has the vote of the witness in this directory, also not for a change of the votes. Each new witness has a folder of its own there.
 pub fn witness_is_free(share: &Path) -> bool {
-    let paths = |folder: &Path| {
-        let entries = std::fs::read_dir(folder).into_iter().flatten();
+    let paths = |dir: &Path| {
+        let entries = std::fs::read_dir(dir).into_iter().flatten();
         entries.filter_map(|entry| Some(entry.ok()?.path())).filter(|path| !path.to_string_lossy().contains("draft"))
     };
-    let changed = |path: &PathBuf| std::fs::metadata(path).and_then(|metadata| metadata.modified()).ok();
+    let modified_at = |path: &PathBuf| std::fs::metadata(path).and_then(|metadata| metadata.modified()).ok();
     let is_version = |path: &PathBuf| path.to_string_lossy().ends_with(|last: char| last.is_ascii_digit());
-    let latest = paths(share).max_by_key(changed).and_then(|witness| paths(&witness).filter(is_version).max());
+    let latest = paths(share).max_by_key(modified_at).and_then(|witness| paths(&witness).filter(is_version).max());
     latest.is_none_or(|record| std::fs::read_to_string(record).is_ok_and(|text| text.contains("free_after")))
 }

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::path::Path;
 
 /// The same on all nodes: nodes n1, n2, ... at these addresses.
-pub(crate) fn of_cluster(name: &str, addresses: &[SocketAddr]) -> String {
+pub(crate) fn cluster_section(name: &str, addresses: &[SocketAddr]) -> String {
     let guid = uuid::Uuid::new_v4;
     let mut text = format!(
         "\n[cluster]\nname = \"{name}\"\ninstance = \"{}\"\nfounding = true\ncluster_group = \"{}\"\navailable_storage = \"{}\"\n\
@@ -23,7 +23,7 @@ pub(crate) fn of_cluster(name: &str, addresses: &[SocketAddr]) -> String {
 }
 
 /// Of one of them; what all have in common follows.
-pub(crate) fn of_node(id: u32, state_dir: &Path, socket: &Path, address: SocketAddr) -> String {
+pub(crate) fn node_section(id: u32, state_dir: &Path, socket: &Path, address: SocketAddr) -> String {
     format!(
         "node_id = {id}\nnode_name = \"n{id}\"\nstorage = 1\nstate_dir = {state_dir:?}\nsocket = {socket:?}\npeer_listen = \"{address}\"\n"
     )

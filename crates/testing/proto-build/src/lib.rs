@@ -9,16 +9,16 @@ use std::path::Path;
 /// A crate with schemas in `proto/`, and the packages of which another crate has the types.
 pub struct Schemas {
     pub package: &'static str,
-    pub known: &'static [(&'static str, &'static str)],
+    pub extern_paths: &'static [(&'static str, &'static str)],
 }
 
 const LOG: (&str, &str) = (".quorate.log.v1", "::proto::log");
 
 pub const ALL: &[Schemas] = &[
-    Schemas { package: "proto", known: &[] },
-    Schemas { package: "wire/host-proto", known: &[LOG] },
-    Schemas { package: "wire/peer-proto", known: &[LOG, (".quorate.client.v1", "::proto::client")] },
-    Schemas { package: "wire/store-proto", known: &[LOG, (".quorate.hive.v1", "::proto::hive")] },
+    Schemas { package: "proto", extern_paths: &[] },
+    Schemas { package: "wire/host-proto", extern_paths: &[LOG] },
+    Schemas { package: "wire/peer-proto", extern_paths: &[LOG, (".quorate.client.v1", "::proto::client")] },
+    Schemas { package: "wire/store-proto", extern_paths: &[LOG, (".quorate.hive.v1", "::proto::hive")] },
 ];
 
 /// Writes what the schemas of a crate become into a folder. `crates`: where all of them are.
@@ -44,7 +44,7 @@ pub fn generate(crates: &Path, schemas: &Schemas, into: &Path) -> Result<(), Box
     // A map is written in the order of its keys: a state has the same bytes on every node.
     let mut builder = tonic_prost_build::configure().bytes(".").btree_map(".").build_transport(false);
     builder = builder.include_file("generated.rs").out_dir(into);
-    for (package, path) in schemas.known {
+    for (package, path) in schemas.extern_paths {
         builder = builder.extern_path(*package, *path);
     }
     builder.compile_fds(descriptors)?;

@@ -1,7 +1,7 @@
 //! Variants of the product, or of its shell, with one rule broken each. A simulator that does not catch them proves nothing.
 
 use crate::profile::{Profile, Rare};
-use consensus::BrokenWitness;
+use consensus::InjectedWitnessFault;
 use model::NodeId;
 
 /// Which rule is broken.
@@ -196,8 +196,8 @@ impl Canary {
         })
     }
 
-    pub(crate) fn lease_rules(self) -> membership::Broken {
-        membership::Broken {
+    pub(crate) fn lease_faults(self) -> membership::InjectedFaults {
+        membership::InjectedFaults {
             acknowledge_lower_terms: self == Canary::AcknowledgeLowerTerms,
             forget_renewals: self == Canary::ForgetRenewals,
             forget_distance: self == Canary::ForgetDistance,
@@ -206,17 +206,17 @@ impl Canary {
             skip_inherited_bound: self == Canary::SkipInheritedBound,
             lease_from_receipt: self == Canary::LeaseFromReceipt,
             ignore_own_leases: self == Canary::IgnoreOwnLeases,
-            believe_predecessors_grant: self == Canary::BelievePredecessorsGrant,
+            accept_predecessors_grant: self == Canary::BelievePredecessorsGrant,
             grant_without_round: self == Canary::GrantWithoutRound,
-            grant_to_who_is_behind: self == Canary::GrantToWhoIsBehind,
+            grant_to_lagging_node: self == Canary::GrantToWhoIsBehind,
             forget_long_lease: self == Canary::ForgetLongLease,
             ignore_voter_changes: self == Canary::IgnoreVoterChanges,
-            answer_what_is_brought: self == Canary::AnswerWhatIsBrought,
+            grant_relayed_renewals: self == Canary::AnswerWhatIsBrought,
         }
     }
 
     /// Some broken rules matter in few worlds only.
-    pub(crate) fn fit_profile(self, profile: &mut Profile) {
+    pub(crate) fn adjust_profile(self, profile: &mut Profile) {
         profile.hand_overs |= matches!(
             self,
             Canary::BelievePredecessorsGrant
@@ -228,11 +228,11 @@ impl Canary {
         );
         profile.children |= self == Canary::ForgetChildren;
         profile.late_retries |= self == Canary::RetryAsNew;
-        self.fit_witness(profile);
-        self.fit_trouble(profile);
+        self.adjust_witness(profile);
+        self.adjust_faults(profile);
     }
 
-    fn fit_witness(self, profile: &mut Profile) {
+    fn adjust_witness(self, profile: &mut Profile) {
         match self {
             Canary::TrustOwnMountPoint => {
                 profile.add(Rare::WitnessFailover);
@@ -244,7 +244,7 @@ impl Canary {
             }
             Canary::CampaignFromAnyAddress => {
                 profile.add(Rare::WitnessFailover);
-                profile.copied_node = true;
+                profile.cloned_node = true;
             }
             Canary::CountStalledVoters | Canary::CountUnresponsiveVoters => profile.add(Rare::WitnessFailover),
             Canary::CampaignDuringACall | Canary::IgnoreWitnessLatency | Canary::GiveUpOnABusyWitness => {
@@ -273,7 +273,7 @@ impl Canary {
         }
     }
 
-    fn fit_trouble(self, profile: &mut Profile) {
+    fn adjust_faults(self, profile: &mut Profile) {
         let rare = match self {
             Canary::AcknowledgeLowerTerms => Some(Rare::StalledLoops),
             Canary::BelieveAnyLastWord => Some(Rare::FalseWords),
@@ -303,7 +303,7 @@ impl Canary {
             (profile.nodes, profile.faults) = (profile.nodes.max(3), true);
         }
         if self == Canary::OneDecidesOtherwise {
-            (profile.nodes, profile.resource_trouble_percent) = (profile.nodes.max(3), 25);
+            (profile.nodes, profile.resource_fault_percent) = (profile.nodes.max(3), 25);
         }
         if self == Canary::GrantBeforeApplied {
             // Two nodes can be out of reach, and the others still elect a leader and have a majority for its rounds.
@@ -312,44 +312,44 @@ impl Canary {
         if self == Canary::GrantToWhoIsBehind {
             // Applications have to end while the disk below their node hangs, and another node has to be there for them.
             (profile.nodes, profile.faults, profile.hung_disks) = (profile.nodes.max(3), true, true);
-            profile.resource_trouble_percent = 25;
+            profile.resource_fault_percent = 25;
         }
     }
 
-    pub(crate) fn node_rules(self, node: NodeId) -> node::Broken {
-        let mut policies = self.policies();
+    pub(crate) fn node_faults(self, node: NodeId) -> node::InjectedFaults {
+        let mut policies = self.policy_faults();
         policies.forget_failovers |= self == Canary::OneDecidesOtherwise && node == NodeId(2);
         let start_before_grant_index = self == Canary::StartBeforeGrantIndex;
         let keep_quarantine = self == Canary::QuarantineTheSurvivor;
-        node::Broken { start_before_grant_index, keep_quarantine, witness: self.witness_rules(), policies }
+        node::InjectedFaults { start_before_grant_index, keep_quarantine, witness: self.witness_fault(), policies }
     }
 
-    fn witness_rules(self) -> BrokenWitness {
+    fn witness_fault(self) -> InjectedWitnessFault {
         match self {
-            Canary::AnybodyGetsTheWitness => BrokenWitness::AnybodyIsElected,
-            Canary::AnybodyCountsTheWitness => BrokenWitness::AnybodyCountsIt,
-            Canary::AlwaysTakeTheWitness => BrokenWitness::AlwaysNeeded,
-            Canary::AnyLeaderGetsTheWitness => BrokenWitness::AnyLeaderGetsIt,
-            Canary::AnybodyHasSecondVotes => BrokenWitness::AnybodyHasSecondVotes,
-            Canary::CreateTheWitnessAgain => BrokenWitness::CreatedAgain,
-            Canary::CountStalledVoters => BrokenWitness::StalledVotersCount,
-            Canary::CountUnresponsiveVoters => BrokenWitness::UnresponsiveVotersCount,
-            Canary::CampaignDuringACall => BrokenWitness::CandidatesDoNotWait,
-            Canary::IgnoreWitnessLatency => BrokenWitness::LatencyIgnored,
-            Canary::NeverAdvanceTheWitness => BrokenWitness::NeverAdvanced,
-            Canary::DropTheOldWitnessEarly => BrokenWitness::DroppedEarly,
-            _ => BrokenWitness::None,
+            Canary::AnybodyGetsTheWitness => InjectedWitnessFault::HeldVoteIsStolen,
+            Canary::AnybodyCountsTheWitness => InjectedWitnessFault::CountedWithoutVote,
+            Canary::AlwaysTakeTheWitness => InjectedWitnessFault::AlwaysNeeded,
+            Canary::AnyLeaderGetsTheWitness => InjectedWitnessFault::StaleLeaderGetsVote,
+            Canary::AnybodyHasSecondVotes => InjectedWitnessFault::SecondVoteIsShared,
+            Canary::CreateTheWitnessAgain => InjectedWitnessFault::CreatedAgain,
+            Canary::CountStalledVoters => InjectedWitnessFault::StalledVotersCount,
+            Canary::CountUnresponsiveVoters => InjectedWitnessFault::UnresponsiveVotersCount,
+            Canary::CampaignDuringACall => InjectedWitnessFault::CandidatesDoNotWait,
+            Canary::IgnoreWitnessLatency => InjectedWitnessFault::LatencyIgnored,
+            Canary::NeverAdvanceTheWitness => InjectedWitnessFault::NeverAdvanced,
+            Canary::DropTheOldWitnessEarly => InjectedWitnessFault::DroppedEarly,
+            _ => InjectedWitnessFault::None,
         }
     }
 
     /// What is left to the cluster is not looked for by the simulator.
-    pub(crate) fn leaves_states_alone(self) -> bool {
+    pub(crate) fn skips_state_comparison(self) -> bool {
         self == Canary::OneDecidesOtherwise
     }
 
     /// Of the state machine: every node breaks the same rule, and so does the witness of the true history.
-    pub(crate) fn policies(self) -> cluster_state::Broken {
-        cluster_state::Broken {
+    pub(crate) fn policy_faults(self) -> cluster_state::InjectedFaults {
+        cluster_state::InjectedFaults {
             ignore_dependencies: self == Canary::IgnoreDependencies,
             ignore_anti_affinity: self == Canary::IgnoreAntiAffinity,
             forget_offline: self == Canary::ForgetOffline,

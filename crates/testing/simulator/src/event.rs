@@ -1,7 +1,7 @@
 //! What happens at a moment, and the queue of it, in order of time and then of asking.
 
-use crate::hand_over::HandOverTrouble;
-use crate::networks::Heard;
+use crate::network::redundancy::ReceivePath;
+use crate::service::hand_over::HandOverFault;
 use cluster_state::command::LogCommand;
 use consensus::Beat;
 use consensus::io::{Message, Snapshot, WitnessCall};
@@ -10,7 +10,7 @@ use node::{HostCommand, Input};
 use std::collections::BTreeMap;
 
 /// One life of a node's service; 0 for none.
-pub(crate) type Life = u64;
+pub(crate) type ServiceId = u64;
 /// One resource host process.
 pub(crate) type HostNumber = u64;
 
@@ -23,7 +23,7 @@ pub(crate) enum Event {
     },
     Service {
         node: NodeId,
-        life: Life,
+        service_id: ServiceId,
         what: ServiceEvent,
     },
     Host {
@@ -35,7 +35,7 @@ pub(crate) enum Event {
         from: NodeId,
         to: NodeId,
         datagram: Datagram,
-        over: Heard,
+        path: ReceivePath,
     },
     /// A stall is over, if no longer one has begun meanwhile.
     Thaw {
@@ -50,18 +50,18 @@ pub(crate) enum Event {
     LastingFault,
     /// One of two networks brings nothing.
     NetworkLoss,
-    FalseWord,
+    ForgedRelease,
     /// Some disk loses its log, and others are copied.
     DiskLoss,
     Witness(WitnessEvent),
     Forced(ForcedEvent),
     /// The copy of a node starts, or takes a step.
-    NodeCopy,
+    ClonedNode,
     /// Some service is asked to become another program.
     HandOver,
-    HandOverTrouble {
+    HandOverFault {
         node: NodeId,
-        trouble: HandOverTrouble,
+        fault: HandOverFault,
     },
     Heal {
         cut: u64,
@@ -76,30 +76,30 @@ pub(crate) enum Event {
         node: NodeId,
     },
     /// The leader knows that the machine is off. `life`: the one that the node had when that was begun.
-    SwitchedOff {
+    Fenced {
         leader: NodeId,
         node: NodeId,
-        life: Option<Incarnation>,
+        incarnation: Option<Incarnation>,
     },
     /// A look at everything that no other event would show.
     Audit,
     /// No more faults: what is broken is repaired.
-    Calm,
+    EndFaults,
     /// Has the cluster come to rest?
-    Look,
+    CheckConvergence,
 }
 
 /// About forced quorum.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum ForcedEvent {
     /// One node is cut off from all others.
-    Part,
+    Partition,
     /// Nothing has power, and that node goes on alone.
     Force { survivor: NodeId },
     /// Somebody switches a node on that was left behind.
-    SwitchOn { node: NodeId },
+    PowerOn { node: NodeId },
     /// It calls the one that goes on without it.
-    Call { node: NodeId, life: Life },
+    ContactSurvivor { node: NodeId, service_id: ServiceId },
     /// The survivor connects to a second cluster that was forced out of the same one.
     MeetOtherCluster,
 }
@@ -110,16 +110,16 @@ pub(crate) enum WitnessEvent {
     /// The administrator chooses one, or does without.
     SetUp,
     /// Its place is hard to reach for a while.
-    Trouble,
+    Fault,
     /// What a node wants arrives there.
-    Asked { node: NodeId, life: Life, asked: u64, call: WitnessCall },
+    Call { node: NodeId, service_id: ServiceId, sent_at: u64, call: WitnessCall },
 }
 
 #[derive(Clone, Debug)]
 pub(crate) enum Datagram {
-    Machine(membership::message::Message),
+    Lease(membership::message::Message),
     /// Of a resource host. `signed_by` stands for the signature.
-    LastWord {
+    Released {
         released: Released,
         signed_by: Incarnation,
     },
@@ -157,20 +157,20 @@ pub(crate) enum ServiceEvent {
     Exec,
     Request {
         client: usize,
-        asking: u64,
+        try_number: u64,
         request: Request,
         command: LogCommand,
         /// It may wait for a service that stands still.
-        arrives: u64,
+        arrived_at: u64,
     },
     Read {
         client: usize,
-        asking: u64,
+        try_number: u64,
     },
     /// SIGTERM.
     Stop,
     /// It does not get done with stopping in order.
-    StopLimit,
+    StopTimeout,
 }
 
 #[derive(Clone, Debug)]
@@ -187,11 +187,11 @@ pub(crate) enum HostEvent {
     Process {
         resource: ResourceId,
         attempt: Attempt,
-        plan: u64,
+        generation: u64,
         step: ProcessStep,
     },
     /// Everything was killed.
-    LetGo,
+    AllKilled,
     RepeatReleased,
     Acknowledged,
     /// The guard kills what the host runs; `host`: and then the host.
@@ -199,7 +199,7 @@ pub(crate) enum HostEvent {
         host: bool,
     },
     /// The guard of a dead host has killed everything.
-    Swept,
+    GuardDone,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -221,22 +221,22 @@ pub(crate) enum ClientEvent {
     Act,
     /// No answer came to this asking.
     Timeout {
-        asking: u64,
+        try_number: u64,
     },
     Retry {
-        asking: u64,
+        try_number: u64,
     },
     /// A request is made again whose answer was known long ago, as by somebody to whom it did not come.
     Late {
         request: RequestId,
-        first_asked: u64,
+        first_sent_at: u64,
         command: Box<LogCommand>,
     },
 }
 
 /// The one process that an event is for: it waits while that stands still, and is lost with it.
-pub(crate) enum Place {
-    Service(NodeId, Life),
+pub(crate) enum Recipient {
+    Service(NodeId, ServiceId),
     Host(NodeId, HostNumber),
     /// A process of its own: only its whole machine can hold it up.
     Guard(NodeId, HostNumber),
@@ -248,13 +248,13 @@ impl Event {
         matches!(self, Event::Service { what: ServiceEvent::Wake | ServiceEvent::LeaseCut(_), .. })
     }
 
-    pub(crate) fn place(&self) -> Option<Place> {
+    pub(crate) fn recipient(&self) -> Option<Recipient> {
         match self {
-            Event::Service { node, life, .. } => Some(Place::Service(*node, *life)),
-            Event::Host { node, host, what: HostEvent::Guard { .. } | HostEvent::Swept } => {
-                Some(Place::Guard(*node, *host))
+            Event::Service { node, service_id, .. } => Some(Recipient::Service(*node, *service_id)),
+            Event::Host { node, host, what: HostEvent::Guard { .. } | HostEvent::GuardDone } => {
+                Some(Recipient::Guard(*node, *host))
             }
-            Event::Host { node, host, .. } => Some(Place::Host(*node, *host)),
+            Event::Host { node, host, .. } => Some(Recipient::Host(*node, *host)),
             _ => None,
         }
     }
@@ -262,19 +262,19 @@ impl Event {
 
 /// In order of time, and at one moment in order of asking.
 #[derive(Default)]
-pub(crate) struct Queue {
+pub(crate) struct EventQueue {
     events: BTreeMap<(u64, u64), Event>,
     sequence: u64,
 }
 
-impl Queue {
+impl EventQueue {
     pub(crate) fn push(&mut self, time: u64, event: Event) {
         self.sequence += 1;
         self.events.insert((time, self.sequence), event);
     }
 
     /// Lets `change` see everything that is to come.
-    pub(crate) fn change_all(&mut self, change: impl FnMut(&mut Event)) {
+    pub(crate) fn update_all(&mut self, change: impl FnMut(&mut Event)) {
         self.events.values_mut().for_each(change);
     }
 

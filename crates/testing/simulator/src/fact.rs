@@ -1,7 +1,7 @@
 //! What the invariants are told. Facts are the ground truth of the simulated world, not what any node believes.
 
-use crate::computer::Computer;
-use crate::lasting::Lasting;
+use crate::faults::lasting::LastingFault;
+use crate::machine::computer::Computer;
 use crate::network::Network;
 use crate::quorum_witness::QuorumWitness;
 use cluster_state::State;
@@ -75,7 +75,7 @@ pub(crate) enum Fact<'a> {
         expected: Option<&'a State>,
         whole: bool,
     },
-    Leads {
+    BecameLeader {
         node: NodeId,
         term: u64,
     },
@@ -105,9 +105,9 @@ pub(crate) enum Fact<'a> {
         applied: u64,
     },
     /// One of two nodes is about to fail until then, and nothing else will go wrong.
-    LoneFault {
+    SingleFault {
         node: NodeId,
-        kind: Lasting,
+        kind: LastingFault,
         until: u64,
     },
     /// A service starts whose previous life has lost its lease.
@@ -115,7 +115,7 @@ pub(crate) enum Fact<'a> {
         incarnation: Incarnation,
     },
     /// Everything has come to rest after the chaos.
-    AtRest {
+    Converged {
         state: &'a State,
     },
     /// Nothing special; a look at the scene.

@@ -50,37 +50,37 @@ fn main() -> ExitCode {
     // A panic inside of a run is reported with its seed.
     std::panic::set_hook(Box::new(|panic| eprintln!("{panic}")));
     match (arguments.seed, &arguments.canary) {
-        (Some(seed), _) => one(seed, &arguments),
-        (None, Some(text)) => canaries(text, &arguments),
-        (None, None) => many(arguments.seeds.unwrap_or(100), &arguments),
+        (Some(seed), _) => run_one(seed, &arguments),
+        (None, Some(text)) => run_canaries(text, &arguments),
+        (None, None) => run_many(arguments.seeds.unwrap_or(100), &arguments),
     }
 }
 
-fn one(seed: u64, arguments: &Arguments) -> ExitCode {
+fn run_one(seed: u64, arguments: &Arguments) -> ExitCode {
     match run_seed(seed, &arguments.conditions(Canary::None), arguments.trace) {
         Ok(counts) => {
             println!("seed {seed}: {counts:?}");
             ExitCode::SUCCESS
         }
-        Err(failure) => report(&failure, arguments),
+        Err(failure) => report_failure(&failure, arguments),
     }
 }
 
-fn many(seeds: u64, arguments: &Arguments) -> ExitCode {
+fn run_many(seeds: u64, arguments: &Arguments) -> ExitCode {
     let summary = run_seeds(arguments.from, seeds, &arguments.conditions(Canary::None), arguments.threads);
     println!("{} seeds: {:?}", summary.runs, summary.counts);
     match &summary.failure {
         None => ExitCode::SUCCESS,
-        Some(failure) => report(failure, arguments),
+        Some(failure) => report_failure(failure, arguments),
     }
 }
 
-fn report(failure: &Failure, arguments: &Arguments) -> ExitCode {
+fn report_failure(failure: &Failure, arguments: &Arguments) -> ExitCode {
     let Failure { seed, violation, last_lines } = failure;
     for line in last_lines {
         println!("{line}");
     }
-    println!("\nseed {seed} breaks {}: {}", violation.invariant, violation.what);
+    println!("\nseed {seed} breaks {}: {}", violation.invariant, violation.description);
     let chaos = match arguments.chaos_ms {
         CHAOS_MS => String::new(),
         other => format!(" --chaos-ms {other}"),
@@ -91,14 +91,14 @@ fn report(failure: &Failure, arguments: &Arguments) -> ExitCode {
     ExitCode::FAILURE
 }
 
-fn canaries(text: &str, arguments: &Arguments) -> ExitCode {
+fn run_canaries(text: &str, arguments: &Arguments) -> ExitCode {
     let (mut all_caught, seeds) = (true, arguments.seeds.unwrap_or(CANARY_SEEDS));
     for (canary, rule) in CANARIES.iter().filter(|(_, rule)| rule.contains(text)) {
         let summary = run_seeds(arguments.from, seeds, &arguments.conditions(*canary), arguments.threads);
         match summary.failure {
             Some(failure) => {
                 let Failure { seed, violation, .. } = *failure;
-                println!("caught: {rule}\n  by seed {seed}, {}: {}", violation.invariant, violation.what);
+                println!("caught: {rule}\n  by seed {seed}, {}: {}", violation.invariant, violation.description);
             }
             None => {
                 all_caught = false;

@@ -4,7 +4,7 @@ use crate::canary::Canary;
 use crate::random::Random;
 use crate::run::Conditions;
 use clap::ValueEnum;
-use cluster_state::answers::AnswersKept;
+use cluster_state::dedup::DedupLimits;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Profile {
@@ -17,13 +17,13 @@ pub(crate) struct Profile {
     pub fault_gap_ms: u64,
     /// Of the datagrams, while nothing else is wrong.
     pub loss_percent: u64,
-    pub double_percent: u64,
+    pub duplicate_percent: u64,
     /// Of the datagrams: how many take much longer than others.
     pub late_percent: u64,
     /// Threads that are held up between two steps.
     pub busy_percent: u64,
     /// Starts of resources that go wrong, and resources that fail while online.
-    pub resource_trouble_percent: u64,
+    pub resource_fault_percent: u64,
     pub clients: u32,
     /// Longest pause of a client between two requests.
     pub client_gap_ms: u64,
@@ -62,7 +62,7 @@ pub(crate) struct Profile {
     /// The witness answers one write of each failover with 503.
     pub busy_witness: bool,
     /// A copy of a node runs for a while at another address.
-    pub copied_node: bool,
+    pub cloned_node: bool,
     /// The administrator mistypes a new share, and later the old one hangs for good. Nothing else goes wrong.
     pub hung_share: bool,
     /// Quorum is forced on one node, once.
@@ -78,7 +78,7 @@ pub(crate) struct Profile {
     /// Event loops stand still for a while, and the heartbeats go on.
     pub stalled_loops: bool,
     /// Somebody says in the name of nodes that they have let go of everything.
-    pub false_words: bool,
+    pub forged_releases: bool,
     /// The nodes are in two sites, with longer leases between them.
     pub sites: bool,
 }
@@ -129,7 +129,7 @@ pub enum Rare {
 const SLOWEST_WITNESS_MS: u64 = 1_000;
 
 /// In how many of a hundred runs.
-const RARE: &[(Rare, u64)] = &[
+const RARE_PERCENT: &[(Rare, u64)] = &[
     (Rare::Growth, 30),
     (Rare::HungDisks, 8),
     (Rare::CutLinks, 8),
@@ -152,30 +152,33 @@ const RARE: &[(Rare, u64)] = &[
 
 impl Profile {
     pub(crate) fn new(seed: u64, random: &mut Random, conditions: &Conditions) -> Profile {
-        let mut profile = Profile::draw(random, conditions.chaos_ms);
+        let mut profile = Profile::generate(random, conditions.chaos_ms);
         profile.hand_overs = seed % 3 == 2;
         // Drawn apart, so that a seed stays what it was when one of these is switched on.
-        let mut apart = Random::new(!seed);
-        for (rare, percent) in RARE {
+        let mut scenario_random = Random::new(!seed);
+        for (rare, percent) in RARE_PERCENT {
             let is_harmless = matches!(rare, Rare::TwoNetworks | Rare::Witness);
             // Canaries choose their own nodes and faults.
-            let fits = !matches!(rare, Rare::WitnessFailover | Rare::HungShare) || conditions.canary == Canary::None;
-            if apart.chance(*percent) && fits && (profile.faults || is_harmless) || conditions.always.contains(rare) {
+            let is_allowed =
+                !matches!(rare, Rare::WitnessFailover | Rare::HungShare) || conditions.canary == Canary::None;
+            if scenario_random.chance(*percent) && is_allowed && (profile.faults || is_harmless)
+                || conditions.always.contains(rare)
+            {
                 profile.add(*rare);
             }
         }
         if profile.witness_latency_ms > 0 {
-            profile.witness_latency_ms = apart.pick(&[170, 300, 600, SLOWEST_WITNESS_MS]);
+            profile.witness_latency_ms = scenario_random.pick(&[170, 300, 600, SLOWEST_WITNESS_MS]);
         }
-        profile.unmounted_share = profile.witness_failover && apart.chance(10);
-        profile.quarantine_after_one_crash = profile.witness_failover && apart.chance(30);
-        profile.busy_witness = profile.witness_failover && apart.chance(30);
-        profile.copied_node = profile.witness_failover && apart.chance(30);
+        profile.unmounted_share = profile.witness_failover && scenario_random.chance(10);
+        profile.quarantine_after_one_crash = profile.witness_failover && scenario_random.chance(30);
+        profile.busy_witness = profile.witness_failover && scenario_random.chance(30);
+        profile.cloned_node = profile.witness_failover && scenario_random.chance(30);
         // Scenarios that run only on request.
-        for rare in conditions.always.iter().filter(|rare| RARE.iter().all(|(drawn, _)| drawn != *rare)) {
+        for rare in conditions.always.iter().filter(|rare| RARE_PERCENT.iter().all(|(drawn, _)| drawn != *rare)) {
             profile.add(*rare);
         }
-        conditions.canary.fit_profile(&mut profile);
+        conditions.canary.adjust_profile(&mut profile);
         profile
     }
 
@@ -190,7 +193,7 @@ impl Profile {
             Rare::TwoNetworks => self.two_networks = true,
             Rare::Beats => self.beats = true,
             Rare::StalledLoops => (self.faults, self.stalled_loops) = (true, true),
-            Rare::FalseWords => self.false_words = true,
+            Rare::FalseWords => self.forged_releases = true,
             Rare::Sites => self.sites = true,
             Rare::Quiet => {
                 (self.faults, self.loss_percent, self.late_percent) = (false, 0, 0);
@@ -239,15 +242,15 @@ impl Profile {
     }
 
     /// For about a second with few of them: no datagram or message is so late, only who asks again.
-    pub(crate) fn answers_kept(&self) -> AnswersKept {
+    pub(crate) fn response_retention(&self) -> DedupLimits {
         if !self.late_retries {
-            return AnswersKept::default();
+            return DedupLimits::default();
         }
         let few = (4_000 / self.client_gap_ms) as usize;
-        AnswersKept { whole: few, in_a_period: few }
+        DedupLimits { full_replies: few, outcomes_per_period: few }
     }
 
-    fn draw(random: &mut Random, chaos_ms: u64) -> Profile {
+    fn generate(random: &mut Random, chaos_ms: u64) -> Profile {
         let quiet = random.chance(4);
         Profile {
             nodes: random.weighted(&[(1, 1), (2, 2), (9, 3), (3, 4), (5, 5)]),
@@ -255,10 +258,10 @@ impl Profile {
             faults: !quiet,
             fault_gap_ms: random.pick(&[700, 1_500, 4_000]),
             loss_percent: if quiet { 0 } else { random.pick(&[0, 0, 1, 10]) },
-            double_percent: random.pick(&[0, 1, 10]),
+            duplicate_percent: random.pick(&[0, 1, 10]),
             late_percent: if quiet { 0 } else { random.pick(&[0, 1, 8]) },
             busy_percent: random.pick(&[0, 1, 4]),
-            resource_trouble_percent: random.pick(&[0, 5, 25]),
+            resource_fault_percent: random.pick(&[0, 5, 25]),
             clients: random.between(2, 4) as u32,
             client_gap_ms: random.pick(&[50, 200, 600]),
             evictions: random.chance(40),
@@ -278,7 +281,7 @@ impl Profile {
             witness_failover: false,
             quarantine_after_one_crash: false,
             busy_witness: false,
-            copied_node: false,
+            cloned_node: false,
             hung_share: false,
             forced_quorum: false,
             forced_twice: false,
@@ -286,7 +289,7 @@ impl Profile {
             two_networks: false,
             beats: false,
             stalled_loops: false,
-            false_words: false,
+            forged_releases: false,
             sites: false,
         }
     }

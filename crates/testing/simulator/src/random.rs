@@ -35,12 +35,12 @@ impl Random {
     /// One of `items`, each as often as its weight says.
     pub(crate) fn weighted<T: Copy>(&mut self, items: &[(u64, T)]) -> T {
         let total: u64 = items.iter().map(|(weight, _)| weight).sum();
-        let mut lot = self.below(total);
+        let mut roll = self.below(total);
         for (weight, item) in items {
-            if lot < *weight {
+            if roll < *weight {
                 return *item;
             }
-            lot -= weight;
+            roll -= weight;
         }
         items[0].1
     }

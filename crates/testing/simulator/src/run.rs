@@ -45,7 +45,7 @@ pub fn run_seed(seed: u64, conditions: &Conditions, print: bool) -> Result<Count
         Err(panic) => {
             let text = panic.downcast_ref::<String>().cloned();
             let text = text.or_else(|| panic.downcast_ref::<&str>().map(ToString::to_string));
-            Violation { invariant: "no_panic".into(), what: text.unwrap_or_else(|| "a node panicked".into()) }
+            Violation { invariant: "no_panic".into(), description: text.unwrap_or_else(|| "a node panicked".into()) }
         }
     };
     Err(Box::new(Failure { seed, violation, last_lines: world.last_lines() }))

@@ -1,36 +1,36 @@
 //! The world of one run: everything there is, moved by one queue of events in one thread.
 
+use crate::actors::client::Client;
+use crate::actors::operator::Operator;
 use crate::canary::Canary;
-use crate::client::Client;
-use crate::clock::{Clock, MS, RATE_MAX, RATE_MIN, RATE_TRUE, US};
-use crate::computer::Computer;
-use crate::event::{ClientEvent, Datagram, Event, HostNumber, LinkItem, Place, Queue, ServiceEvent};
+use crate::event::{ClientEvent, Datagram, Event, EventQueue, HostNumber, LinkItem, Recipient, ServiceEvent};
 use crate::fact::{Fact, Scene};
-use crate::forced::Forced;
+use crate::faults::cloned_node::ClonedNode;
+use crate::faults::forced_quorum::ForcedQuorumScenario;
 use crate::invariants::Invariants;
+use crate::machine::clock::{Clock, MS, RATE_MAX, RATE_MIN, RATE_NOMINAL, US};
+use crate::machine::computer::Computer;
+use crate::network::redundancy::{ReceivePath, RedundantNetworks};
 use crate::network::{Channel, Network};
-use crate::networks::{Heard, Networks};
-use crate::node_copy::NodeCopy;
-use crate::operator::Operator;
+use crate::oracle::Oracle;
 use crate::profile::Profile;
 use crate::quorum_witness::QuorumWitness;
 use crate::random::Random;
 use crate::run::Conditions;
 use crate::trace::Trace;
-use crate::witness::Witness;
 use cluster_state::command::{Form, NewNode};
-use membership::output::Over;
+use membership::output::PathPolicy;
 use model::{GroupId, Guid, NodeId, ResourceId, VoterId};
 use node::Input;
 use std::collections::BTreeMap;
 
-const AUDIT_PERIOD: u64 = 20 * MS;
+const AUDIT_INTERVAL: u64 = 20 * MS;
 
 /// A rule that does not hold.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Violation {
     pub invariant: String,
-    pub what: String,
+    pub description: String,
 }
 
 /// What a run was like.
@@ -63,16 +63,16 @@ pub struct World {
     pub(crate) random: Random,
     /// Real time in nanoseconds.
     pub(crate) now: u64,
-    queue: Queue,
+    queue: EventQueue,
     pub(crate) computers: BTreeMap<NodeId, Computer>,
     pub(crate) network: Network,
-    pub(crate) networks: Networks,
+    pub(crate) networks: RedundantNetworks,
     pub(crate) clients: Vec<Client>,
     pub(crate) operator: Operator,
-    pub(crate) witness: Witness,
+    pub(crate) oracle: Oracle,
     pub(crate) quorum_witness: QuorumWitness,
-    pub(crate) forced: Forced,
-    pub(crate) node_copy: Option<NodeCopy>,
+    pub(crate) forced: ForcedQuorumScenario,
+    pub(crate) cloned_node: Option<ClonedNode>,
     invariants: Invariants,
     pub(crate) trace: Trace,
     pub(crate) form: Form,
@@ -80,12 +80,12 @@ pub struct World {
     pub(crate) chaos: bool,
     /// Something lasting is wrong until then, and nothing else.
     pub(crate) lasting_until: u64,
-    pub(crate) rest: crate::rest::Rest,
-    numbers: u64,
+    pub(crate) convergence: crate::convergence::Convergence,
+    last_number: u64,
     /// Who votes, as a leader last had it.
     pub(crate) votes: Vec<VoterId>,
     violation: Option<Violation>,
-    pub(crate) over: bool,
+    pub(crate) finished: bool,
     pub(crate) counts: Counts,
 }
 
@@ -95,10 +95,10 @@ impl World {
         let (profile, canary) = (Profile::new(seed, &mut random, conditions), conditions.canary);
         let instance = random.guid();
         let computers = (1..=profile.nodes).map(NodeId).map(|node| {
-            let rate = if profile.drift { random.between(RATE_MIN, RATE_MAX) } else { RATE_TRUE };
+            let rate = if profile.drift { random.between(RATE_MIN, RATE_MAX) } else { RATE_NOMINAL };
             let clock = Clock::new(random.between(0, 1_000_000) * MS, rate, random.between(0, 60_000));
-            let founds = !profile.grows || node == NodeId(1);
-            (node, Computer::new(node, clock, instance, founds))
+            let is_founder = !profile.grows || node == NodeId(1);
+            (node, Computer::new(node, clock, instance, is_founder))
         });
         let computers: BTreeMap<NodeId, Computer> = computers.collect();
         let form = form(&computers, instance, &mut random);
@@ -107,67 +107,67 @@ impl World {
             canary,
             random,
             now: MS,
-            queue: Queue::default(),
+            queue: EventQueue::default(),
             operator: Operator::new(&computers),
             computers,
             network: Network::default(),
-            networks: Networks::new(if profile.two_networks { 2 } else { 1 }),
+            networks: RedundantNetworks::new(if profile.two_networks { 2 } else { 1 }),
             clients: (0..profile.clients).map(Client::new).collect(),
-            witness: Witness::new(canary.policies(), profile.answers_kept()),
+            oracle: Oracle::new(canary.policy_faults(), profile.response_retention()),
             quorum_witness: QuorumWitness::new(&profile, canary),
-            forced: Forced::default(),
-            node_copy: None,
-            invariants: Invariants::new(profile.answers_kept(), canary.caught_by()),
+            forced: ForcedQuorumScenario::default(),
+            cloned_node: None,
+            invariants: Invariants::new(profile.response_retention(), canary.caught_by()),
             trace: Trace::new(print),
             form,
             chaos: true,
             lasting_until: 0,
-            rest: crate::rest::Rest::default(),
-            numbers: 0,
+            convergence: crate::convergence::Convergence::default(),
+            last_number: 0,
             votes: Vec::new(),
             violation: None,
-            over: false,
+            finished: false,
             counts: Counts::default(),
         };
-        world.plan_beginning();
+        world.schedule_initial_events();
         world
     }
 
-    fn plan_beginning(&mut self) {
-        self.note(format!("{:?}", self.profile));
+    fn schedule_initial_events(&mut self) {
+        self.log(format!("{:?}", self.profile));
         let nodes: Vec<NodeId> = self.computers.keys().copied().collect();
         for node in nodes {
             let delay = self.random.between(0, 300 * MS);
-            self.plan_start(node, delay);
+            self.schedule_start(node, delay);
             if self.profile.drift {
                 let at = self.now + self.random.between(MS, 5_000 * MS);
-                self.push(at, Event::Drift { node });
+                self.schedule(at, Event::Drift { node });
             }
         }
         for client in 0..self.clients.len() {
             let at = self.now + self.random.between(300 * MS, 1_500 * MS);
-            self.push(at, Event::Client { client, what: ClientEvent::Act });
+            self.schedule(at, Event::Client { client, what: ClientEvent::Act });
         }
         if self.profile.has_random_faults() {
-            self.push(self.now + 2_000 * MS, Event::Fault);
+            self.schedule(self.now + 2_000 * MS, Event::Fault);
         }
-        self.plan_lasting_fault();
-        if self.profile.evictions || !self.operator.idle() {
-            self.push(self.now + 3_000 * MS, Event::Operator);
+        self.schedule_lasting_fault();
+        if self.profile.evictions || !self.operator.is_idle() {
+            self.schedule(self.now + 3_000 * MS, Event::Operator);
         }
         if self.profile.lost_disks {
-            self.plan_disk_loss();
+            self.schedule_disk_loss();
         }
         if self.profile.hand_overs {
-            self.plan_hand_over();
+            self.schedule_hand_over();
         }
-        self.plan_network_loss();
-        self.plan_false_word();
-        self.plan_witness();
-        self.plan_forced_quorum();
-        self.plan_node_copy();
-        self.push(self.now + AUDIT_PERIOD, Event::Audit);
-        self.push(self.now + self.profile.chaos_ms * MS, Event::Calm);
+        self.schedule_network_loss();
+        self.schedule_forged_release();
+        self.schedule_witness_events();
+        self.schedule_forced_quorum();
+        self.schedule_cloned_node();
+        self.schedule(self.now + AUDIT_INTERVAL, Event::Audit);
+        self.schedule(self.now + self.profile.chaos_ms * MS, Event::EndFaults);
     }
 
     /// Runs until the cluster has come to rest after the chaos, or a rule is broken.
@@ -175,13 +175,13 @@ impl World {
         while let Some((time, event)) = self.queue.pop() {
             self.now = self.now.max(time);
             self.counts.events += 1;
-            if let Some(event) = self.hold_back(event) {
-                self.step(event);
+            if let Some(event) = self.filter_deliverable(event) {
+                self.dispatch(event);
             }
             if let Some(violation) = self.violation.take() {
                 return Err(violation);
             }
-            if self.over {
+            if self.finished {
                 return Ok(());
             }
         }
@@ -201,26 +201,26 @@ impl World {
         self.trace.hash()
     }
 
-    pub(crate) fn push(&mut self, time: u64, event: Event) {
+    pub(crate) fn schedule(&mut self, time: u64, event: Event) {
         self.queue.push(time, event);
     }
 
-    pub(crate) fn move_events(&mut self, change: impl FnMut(&mut Event)) {
-        self.queue.change_all(change);
+    pub(crate) fn update_events(&mut self, change: impl FnMut(&mut Event)) {
+        self.queue.update_all(change);
     }
 
-    pub(crate) fn note(&mut self, text: String) {
-        self.trace.note(self.now, &text);
+    pub(crate) fn log(&mut self, text: String) {
+        self.trace.log(self.now, &text);
     }
 
     pub(crate) fn new_number(&mut self) -> u64 {
-        self.numbers += 1;
-        self.numbers
+        self.last_number += 1;
+        self.last_number
     }
 
     /// Of what was before nothing counts any more, but for what applications have seen.
-    pub(crate) fn forget_history(&mut self) {
-        self.invariants.start_over(self.profile.answers_kept(), self.canary.caught_by());
+    pub(crate) fn reset_invariants(&mut self) {
+        self.invariants.reset(self.profile.response_retention(), self.canary.caught_by());
     }
 
     /// A computer of the cluster: there are no others.
@@ -229,50 +229,50 @@ impl World {
     }
 
     /// The first violation counts. One that a canary is not to be caught by only ends its run.
-    pub(crate) fn fail(&mut self, invariant: &str, what: String) {
-        self.note(format!("VIOLATION of {invariant}: {what}"));
+    pub(crate) fn fail(&mut self, invariant: &str, description: String) {
+        self.log(format!("VIOLATION of {invariant}: {description}"));
         if self.canary.caught_by().is_some_and(|watched| watched != invariant) {
-            self.over = true;
+            self.finished = true;
         } else if self.violation.is_none() {
-            self.violation = Some(Violation { invariant: invariant.into(), what });
+            self.violation = Some(Violation { invariant: invariant.into(), description });
         }
     }
 
-    pub(crate) fn tell(&mut self, fact: &Fact<'_>) {
-        let (quorum_witness, state) = (&self.quorum_witness, self.witness.state());
+    pub(crate) fn observe(&mut self, fact: &Fact<'_>) {
+        let (quorum_witness, state) = (&self.quorum_witness, self.oracle.state());
         let scene = Scene { now: self.now, computers: &self.computers, network: &self.network, quorum_witness, state };
-        if let Err((invariant, what)) = self.invariants.observe(&scene, fact) {
-            self.fail(invariant, what);
+        if let Err((invariant, description)) = self.invariants.observe(&scene, fact) {
+            self.fail(invariant, description);
         }
     }
 
     /// What is for a process that stands still waits with it; what is for one that is gone is lost.
-    fn hold_back(&mut self, event: Event) -> Option<Event> {
+    fn filter_deliverable(&mut self, event: Event) -> Option<Event> {
         let now = self.now;
-        match event.place() {
+        match event.recipient() {
             None => match event {
                 Event::Datagram { to, .. } if self.computers.get(&to).is_some_and(|to| to.service_stalled(now)) => {
-                    self.computer(to).keep_for_service(event);
+                    self.computer(to).add_to_backlog(event);
                     None
                 }
                 event => Some(event),
             },
-            Some(Place::Service(node, life)) => {
+            Some(Recipient::Service(node, service_id)) => {
                 let computer = self.computers.get_mut(&node)?;
-                if computer.life() != life {
+                if computer.service_id() != service_id {
                     return None;
                 }
-                let waits = match event.is_for_heartbeats() {
+                let is_stalled = match event.is_for_heartbeats() {
                     true => computer.service_stalled(now),
                     false => computer.loop_stalled(now),
                 };
-                if waits {
-                    computer.keep_for_service(event);
+                if is_stalled {
+                    computer.add_to_backlog(event);
                     return None;
                 }
                 Some(event)
             }
-            Some(Place::Host(node, number)) => {
+            Some(Recipient::Host(node, number)) => {
                 let computer = self.computers.get_mut(&node)?;
                 let stalled = computer.host_stalled(now, number);
                 let host = computer.hosts.get_mut(&number)?;
@@ -282,11 +282,11 @@ impl World {
                 }
                 Some(event)
             }
-            Some(Place::Guard(node, number)) => {
+            Some(Recipient::Guard(node, number)) => {
                 let computer = self.computers.get(&node)?;
                 computer.hosts.get(&number)?;
                 if computer.frozen(now) {
-                    self.push(now + 5 * MS, event);
+                    self.schedule(now + 5 * MS, event);
                     return None;
                 }
                 Some(event)
@@ -294,15 +294,15 @@ impl World {
         }
     }
 
-    fn step(&mut self, event: Event) {
+    fn dispatch(&mut self, event: Event) {
         match event {
-            Event::Start { node } => self.start(node),
+            Event::Start { node } => self.start_service(node),
             Event::Service { node, what, .. } => self.handle_service(node, what),
             Event::Host { node, host, what } => self.handle_host(node, host, what),
-            Event::Datagram { from, to, datagram, over } => {
+            Event::Datagram { from, to, datagram, path } => {
                 if let Some(service) = self.service(to) {
-                    if matches!(datagram, Datagram::Machine(_) | Datagram::Beat(_)) {
-                        service.heard.insert(from, over);
+                    if matches!(datagram, Datagram::Lease(_) | Datagram::Beat(_)) {
+                        service.last_paths.insert(from, path);
                     }
                     self.receive_datagram(to, from, datagram);
                 } else if let Datagram::Acknowledge(incarnation) = datagram {
@@ -310,108 +310,115 @@ impl World {
                 }
             }
             Event::Thaw { node } => self.thaw(node),
-            Event::SwitchedOff { leader, node, life } => self.tell_switched_off(leader, node, life),
+            Event::Fenced { leader, node, incarnation: fenced } => self.report_fenced(leader, node, fenced),
             Event::Client { client, what } => self.handle_client(client, what),
-            Event::Operator => self.operate(),
+            Event::Operator => self.step_operator(),
             Event::Witness(event) => self.handle_witness(event),
             Event::Forced(event) => self.handle_forced(event),
-            Event::NodeCopy => self.tick_node_copy(),
-            Event::HandOver => self.begin_hand_over(),
-            Event::HandOverTrouble { node, trouble } => self.trouble_hand_over(node, trouble),
-            Event::Fault => self.make_trouble(),
-            Event::LastingFault => self.make_lasting_trouble(),
+            Event::ClonedNode => self.tick_cloned_node(),
+            Event::HandOver => self.start_hand_over(),
+            Event::HandOverFault { node, fault } => self.inject_hand_over_fault(node, fault),
+            Event::Fault => self.inject_random_fault(),
+            Event::LastingFault => self.inject_lasting_fault(),
             Event::NetworkLoss => self.lose_network(),
-            Event::FalseWord => self.say_false_word(),
+            Event::ForgedRelease => self.send_forged_release(),
             Event::DiskLoss => self.lose_disk(),
             Event::Heal { cut } => {
-                let kept = self.network.heal(cut);
-                self.resend(kept);
+                let held = self.network.heal(cut);
+                self.resend(held);
             }
-            Event::LinkTimeout { from, to, cut } => self.time_link_out(from, to, cut),
+            Event::LinkTimeout { from, to, cut } => self.handle_link_timeout(from, to, cut),
             Event::Drift { node } => self.drift(node),
             Event::Audit => {
-                self.tell(&Fact::Audit);
-                self.push(self.now + AUDIT_PERIOD, Event::Audit);
+                self.observe(&Fact::Audit);
+                self.schedule(self.now + AUDIT_INTERVAL, Event::Audit);
             }
-            Event::Calm => self.calm(),
-            Event::Look => self.look(),
+            Event::EndFaults => self.end_faults(),
+            Event::CheckConvergence => self.check_convergence(),
         }
     }
 
     /// leases 10: a service begins only after nothing of earlier lives is left on its machine.
-    fn start(&mut self, node: NodeId) {
+    fn start_service(&mut self, node: NodeId) {
         let now = self.now;
         let computer = self.computer(node);
-        if computer.service.is_some() || !computer.wanted {
+        if computer.service.is_some() || !computer.enabled {
             computer.starting = false;
             return;
         }
         if computer.frozen(now) {
-            return self.push(now + 5 * MS, Event::Start { node });
+            return self.schedule(now + 5 * MS, Event::Start { node });
         }
-        let remains: Vec<HostNumber> = computer.hosts.keys().copied().collect();
-        if remains.is_empty() {
+        let leftovers: Vec<HostNumber> = computer.hosts.keys().copied().collect();
+        if leftovers.is_empty() {
             return self.launch_service(node);
         }
-        for host in remains {
-            self.end_remains(node, host);
+        for host in leftovers {
+            self.kill_leftover_host(node, host);
         }
         let soon = self.now + 3 * MS;
-        self.push(soon, Event::Start { node });
+        self.schedule(soon, Event::Start { node });
     }
 
     // The network.
 
-    pub(crate) fn send_datagram(&mut self, from: NodeId, to: NodeId, datagram: Datagram, over: Over) {
+    pub(crate) fn send_datagram(&mut self, from: NodeId, to: NodeId, datagram: Datagram, over: PathPolicy) {
         self.send_datagram_after(from, to, datagram, over, 0);
     }
 
-    pub(crate) fn send_datagram_after(&mut self, from: NodeId, to: NodeId, datagram: Datagram, over: Over, waits: u64) {
-        let heard = self.service(from).and_then(|service| service.heard.get(&to).copied());
-        let chosen = self.networks.choose(heard, over, self.canary);
+    pub(crate) fn send_datagram_after(
+        &mut self,
+        from: NodeId,
+        to: NodeId,
+        datagram: Datagram,
+        path: PathPolicy,
+        delay: u64,
+    ) {
+        let last_path = self.service(from).and_then(|service| service.last_paths.get(&to).copied());
+        let chosen = self.networks.choose(last_path, path, self.canary);
         let World { network, networks, computers, profile, random, now, chaos, forced, .. } = self;
-        let is_heard = computers.contains_key(&to) && !forced.are_strangers(from, to);
-        if !is_heard || !network.passes(Channel::Datagrams, from, to) {
+        let is_deliverable = computers.contains_key(&to) && !forced.in_different_clusters(from, to);
+        if !is_deliverable || !network.passes(Channel::Datagrams, from, to) {
             return;
         }
-        let alone = chosen.len() == 1;
+        let is_only_path = chosen.len() == 1;
         for number in chosen.into_iter().filter(|number| networks.passes(*now, *number, (from, to))) {
-            for at in network.plan_datagram(*now, profile, !*chaos, random) {
-                let over = Heard { network: number, alone };
-                self.queue.push(at + waits, Event::Datagram { from, to, datagram: datagram.clone(), over });
+            for at in network.datagram_arrivals(*now, profile, !*chaos, random) {
+                let path = ReceivePath { network: number, is_only_path };
+                self.queue.push(at + delay, Event::Datagram { from, to, datagram: datagram.clone(), path });
             }
         }
     }
 
     /// False when nobody is there to receive it.
     pub(crate) fn send_link(&mut self, from: NodeId, to: NodeId, item: LinkItem) -> bool {
-        let life = self.computers.get(&to).map_or(0, Computer::life);
-        if life == 0 || self.forced.are_strangers(from, to) {
+        let service_id = self.computers.get(&to).map_or(0, Computer::service_id);
+        if service_id == 0 || self.forced.in_different_clusters(from, to) {
             return false;
         }
         let World { network, networks, random, now, .. } = self;
         if !network.passes(Channel::Links, from, to) {
-            network.hold((from, to), life, item);
+            network.hold((from, to), service_id, item);
             return true;
         }
-        let mut moves = networks.moves(*now, (from, to), &item).into_iter();
-        let Some(first) = moves.next() else { return false };
-        for other in moves {
-            let at = other + network.delay_elsewhere(random);
+        let mut departures = networks.departure(*now, (from, to), &item).into_iter();
+        let Some(first) = departures.next() else { return false };
+        for other in departures {
+            let at = other + network.secondary_delay(random);
             let what = ServiceEvent::Link { from, item: item.clone() };
-            self.queue.push(at, Event::Service { node: to, life, what });
+            self.queue.push(at, Event::Service { node: to, service_id, what });
         }
         let large = matches!(&item, LinkItem::Message(message) if message.snapshot.is_some());
         let extra = if large { random.between(MS, 100 * MS) } else { 0 };
-        let at = network.plan_link(first, (from, to), extra, random);
-        self.push(at, Event::Service { node: to, life, what: ServiceEvent::Link { from, item } });
+        let at = network.link_arrival(first, (from, to), extra, random);
+        self.schedule(at, Event::Service { node: to, service_id, what: ServiceEvent::Link { from, item } });
         true
     }
 
-    pub(crate) fn resend(&mut self, kept: Vec<((NodeId, NodeId), u64, LinkItem)>) {
-        for ((from, to), life, item) in kept {
-            let at = self.network.plan_link(self.now, (from, to), 0, &mut self.random);
-            self.push(at, Event::Service { node: to, life, what: ServiceEvent::Link { from, item } });
+    pub(crate) fn resend(&mut self, held: Vec<((NodeId, NodeId), u64, LinkItem)>) {
+        for ((from, to), service_id, item) in held {
+            let at = self.network.link_arrival(self.now, (from, to), 0, &mut self.random);
+            self.schedule(at, Event::Service { node: to, service_id, what: ServiceEvent::Link { from, item } });
         }
     }
 
@@ -422,22 +429,22 @@ impl World {
             let passes = self.network.passes(Channel::Links, node, peer);
             let delay =
                 if passes { self.random.between(80 * US, 2 * MS) } else { self.random.between(2_000, 4_000) * MS };
-            self.tell_link_down(peer, node, delay);
+            self.notify_link_down(peer, node, delay);
         }
     }
 
-    pub(crate) fn tell_link_down(&mut self, at: NodeId, peer: NodeId, delay: u64) {
-        let life = self.computers.get(&at).map_or(0, Computer::life);
+    pub(crate) fn notify_link_down(&mut self, at: NodeId, peer: NodeId, delay: u64) {
+        let service_id = self.computers.get(&at).map_or(0, Computer::service_id);
         let what = ServiceEvent::Input(Input::LinkDown(peer));
-        self.push(self.now + delay, Event::Service { node: at, life, what });
+        self.schedule(self.now + delay, Event::Service { node: at, service_id, what });
     }
 
     /// A link that is still cut is given up by both ends' keepalive.
-    fn time_link_out(&mut self, from: NodeId, to: NodeId, _cut: u64) {
+    fn handle_link_timeout(&mut self, from: NodeId, to: NodeId, _cut: u64) {
         if !self.network.passes(Channel::Links, from, to) {
             self.network.lose_link((from, to));
-            self.tell_link_down(to, from, 0);
-            self.tell_link_down(from, to, 0);
+            self.notify_link_down(to, from, 0);
+            self.notify_link_down(from, to, 0);
         }
     }
 
@@ -445,11 +452,11 @@ impl World {
         let rate = self.random.between(RATE_MIN, RATE_MAX);
         let now = self.now;
         self.computer(node).clock.set_rate(now, rate);
-        self.replan_wake(node);
-        self.replan_leases(node);
-        self.replan_guards(node);
+        self.reschedule_wake(node);
+        self.reschedule_lease_timers(node);
+        self.reschedule_guards(node);
         let next = now + self.random.between(500, 20_000) * MS;
-        self.push(next, Event::Drift { node });
+        self.schedule(next, Event::Drift { node });
     }
 }
 
@@ -463,7 +470,7 @@ fn form(computers: &BTreeMap<NodeId, Computer>, instance: Guid, random: &mut Ran
         cluster_group: GroupId(random.guid()),
         available_storage: GroupId(random.guid()),
         cluster_name_resource: ResourceId(random.guid()),
-        version: model::level::THIS_PROGRAM.highest,
+        version: model::level::SUPPORTED_VERSIONS.highest,
     }
 }
 

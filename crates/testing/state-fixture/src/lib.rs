@@ -4,7 +4,7 @@ use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::command::{Entry, Form, LogCommand, MemberCommand, NewNode};
 use cluster_state::outcome::Outcome;
-use model::level::THIS_PROGRAM;
+use model::level::SUPPORTED_VERSIONS;
 use model::{ClusterTime, GroupId, Guid, Incarnation, NodeId, ResourceId, WallTime};
 
 /// Of the objects that every cluster has, with a number; no test makes such ids.
@@ -23,7 +23,7 @@ pub fn form(nodes: u32) -> Form {
         cluster_group: GroupId(core_id(1)),
         available_storage: GroupId(core_id(2)),
         cluster_name_resource: ResourceId(core_id(3)),
-        version: THIS_PROGRAM.highest,
+        version: SUPPORTED_VERSIONS.highest,
     }
 }
 
@@ -39,7 +39,7 @@ pub fn join(node: u32) -> LogCommand {
         release_key: Bytes::from_static(b"key"),
         version: "1".into(),
         pid: 1,
-        versions: THIS_PROGRAM,
+        versions: SUPPORTED_VERSIONS,
         ignore_persistent_state: false,
         lost_lease: false,
     })
@@ -52,7 +52,7 @@ pub fn entry(time_ms: u64, command: impl Into<LogCommand>) -> Entry {
         wall: WallTime(time_ms),
         zone_offset_s: 0,
         request: None,
-        asked_ms_ago: 0,
+        request_age_ms: 0,
         reason: None,
         requester: None,
         command: command.into(),
@@ -62,7 +62,7 @@ pub fn entry(time_ms: u64, command: impl Into<LogCommand>) -> Entry {
 /// A formed cluster, whose nodes are down.
 pub fn formed(nodes: u32) -> State {
     let mut state = State::empty();
-    done(&mut state, LogCommand::Form(form(nodes)));
+    apply_ok(&mut state, LogCommand::Form(form(nodes)));
     state
 }
 
@@ -70,7 +70,7 @@ pub fn formed(nodes: u32) -> State {
 pub fn joined(nodes: u32) -> State {
     let mut state = formed(nodes);
     for node in 1..=nodes {
-        done(&mut state, join(node));
+        apply_ok(&mut state, join(node));
     }
     state
 }
@@ -83,7 +83,7 @@ pub fn apply(state: &mut State, command: impl Into<LogCommand>) -> Outcome {
 
 /// As [`apply`]; the command has to be accepted.
 #[track_caller]
-pub fn done(state: &mut State, command: impl Into<LogCommand>) -> Outcome {
+pub fn apply_ok(state: &mut State, command: impl Into<LogCommand>) -> Outcome {
     let command = command.into();
     let outcome = apply(state, command.clone());
     if let Some(Err(refusal)) = &outcome.reply {

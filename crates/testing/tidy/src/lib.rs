@@ -20,23 +20,23 @@ pub fn rust_sources() -> Vec<PathBuf> {
 }
 
 /// Every file with this ending below `folder`, in order; build output is left out.
-pub fn files_below(folder: &str, ending: &str) -> Vec<PathBuf> {
+pub fn files_below(directory: &str, extension: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
-    collect(&root().join(folder), ending, &mut found);
+    collect(&root().join(directory), extension, &mut found);
     found
 }
 
-fn collect(folder: &Path, ending: &str, found: &mut Vec<PathBuf>) {
-    let Ok(entries) = std::fs::read_dir(folder) else { return };
+fn collect(directory: &Path, wanted: &str, found: &mut Vec<PathBuf>) {
+    let Ok(entries) = std::fs::read_dir(directory) else { return };
     let mut paths: Vec<PathBuf> = entries.filter_map(|entry| Some(entry.ok()?.path())).collect();
     paths.sort();
     for path in paths {
         let name = path.file_name().and_then(|name| name.to_str()).unwrap_or("");
         if path.is_dir() {
             if !["target", "generated", "node_modules"].contains(&name) && !name.starts_with('.') {
-                collect(&path, ending, found);
+                collect(&path, wanted, found);
             }
-        } else if path.extension().is_some_and(|extension| extension == ending) {
+        } else if path.extension().is_some_and(|extension| extension == wanted) {
             found.push(path);
         }
     }

@@ -13,20 +13,20 @@ use windows::Win32::System::Registry::*;
 use windows::core::{HSTRING, PCWSTR, w};
 
 /// A folder of its own.
-fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).expect("the folder can be made");
-    folder
+fn fresh_dir(name: &str) -> PathBuf {
+    let fresh_dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    let _ = std::fs::remove_dir_all(&fresh_dir);
+    std::fs::create_dir_all(&fresh_dir).expect("the folder can be made");
+    fresh_dir
 }
 
 fn text(path: &Path) -> HSTRING {
     HSTRING::from(path.to_str().expect("text"))
 }
 
-fn restore(folder: &Path, force: bool) -> u32 {
+fn restore(dir: &Path, force: bool) -> u32 {
     // SAFETY: the path is a text.
-    unsafe { RestoreClusterDatabase(&text(folder), force, PCWSTR::null()) }
+    unsafe { RestoreClusterDatabase(&text(dir), force, PCWSTR::null()) }
 }
 
 fn key(root: HKEY, path: PCWSTR) -> HKEY {
@@ -52,15 +52,15 @@ fn get(key: HKEY, name: PCWSTR) -> Result<u32, i32> {
     }
 }
 
-struct Tested {
+struct Fixture {
     _services: Services,
     cluster: HCLUSTER,
     root: HKEY,
-    saved: PathBuf,
+    backup: PathBuf,
 }
 
-fn found(name: &str) -> Tested {
-    let services = services::found(name, 1);
+fn setup(name: &str) -> Fixture {
+    let services = services::start_cluster(name, 1);
     let socket = HSTRING::from(services.socket(1).to_str().expect("text"));
     // SAFETY: names are texts; the C library reads the environment nowhere in this test.
     unsafe {
@@ -68,14 +68,14 @@ fn found(name: &str) -> Tested {
         let cluster = OpenCluster(&socket);
         assert!(!cluster.is_invalid(), "{:?}", GetLastError());
         let root = GetClusterKey(cluster, KEY_ALL_ACCESS.0).expect("the root is there");
-        Tested { _services: services, cluster, root, saved: folder(&format!("{name}-saved")) }
+        Fixture { _services: services, cluster, root, backup: fresh_dir(&format!("{name}-saved")) }
     }
 }
 
 #[test]
-fn a_database_is_saved_and_brought_back() {
-    let tested = found("clusapi-backup");
-    let Tested { cluster, root, saved, .. } = &tested;
+fn database_is_backed_up_and_restored() {
+    let fixture = setup("clusapi-backup");
+    let Fixture { cluster, root, backup, .. } = &fixture;
     // SAFETY: handles are open, texts are texts.
     unsafe {
         let group = CreateClusterGroup(*cluster, w!("Kept"));
@@ -83,14 +83,14 @@ fn a_database_is_saved_and_brought_back() {
         set(of_group, w!("FailoverThreshold"), 3);
         let app = key(*root, w!("App\\Deep"));
         set(app, w!("Number"), 1);
-        assert_eq!(BackupClusterDatabase(*cluster, &text(saved)), 0);
-        assert_eq!(restore(saved, false), 0, "nothing is to be changed");
+        assert_eq!(BackupClusterDatabase(*cluster, &text(backup)), 0);
+        assert_eq!(restore(backup, false), 0, "nothing is to be changed");
 
         set(of_group, w!("FailoverThreshold"), 9);
         set(app, w!("Number"), 2);
         set(app, w!("Later"), 2);
         key(*root, w!("Later\\Deep"));
-        assert_eq!(restore(saved, false), 0);
+        assert_eq!(restore(backup, false), 0);
         assert_eq!((get(of_group, w!("FailoverThreshold")), get(app, w!("Number"))), (Ok(3), Ok(1)));
         assert_eq!(get(app, w!("Later")), Err(2));
         let mut later = HKEY::default();
@@ -99,47 +99,47 @@ fn a_database_is_saved_and_brought_back() {
             ERROR_FILE_NOT_FOUND.0
         );
         assert_eq!(ClusterRegDeleteKey(*root, w!("App\\Deep")), 0);
-        assert_eq!(restore(saved, false), 0);
+        assert_eq!(restore(backup, false), 0);
         assert_eq!(get(key(*root, w!("App\\Deep")), w!("Number")), Ok(1), "what was deleted is there again");
 
         // Another group: only with force, and it stays.
         set(of_group, w!("FailoverThreshold"), 9);
-        let made_since = CreateClusterGroup(*cluster, w!("Made Since"));
-        assert_eq!(restore(saved, false), ERROR_INVALID_STATE.0);
+        let newer = CreateClusterGroup(*cluster, w!("Made Since"));
+        assert_eq!(restore(backup, false), ERROR_INVALID_STATE.0);
         assert_eq!(get(of_group, w!("FailoverThreshold")), Ok(9), "a refusal has changed nothing");
-        assert_eq!(restore(saved, true), 0);
+        assert_eq!(restore(backup, true), 0);
         assert_eq!(get(of_group, w!("FailoverThreshold")), Ok(3));
-        assert!(GetClusterGroupState(made_since, None, None).0 >= 0);
-        assert_eq!(DeleteClusterGroup(made_since), 0);
+        assert!(GetClusterGroupState(newer, None, None).0 >= 0);
+        assert_eq!(DeleteClusterGroup(newer), 0);
 
         // A name is brought back too; nothing else was changed for it.
         assert_eq!(SetClusterGroupName(group, w!("Renamed")), 0);
-        assert_eq!(restore(saved, false), 0);
+        assert_eq!(restore(backup, false), 0);
         assert!(!OpenClusterGroup(*cluster, w!("Kept")).is_invalid());
     }
-    made_again(&tested);
-    refusals(&tested);
+    check_deleted_group(&fixture);
+    check_refusals(&fixture);
 }
 
 /// A group that was deleted with its resources is there again, offline, and as it was.
-fn made_again(tested: &Tested) {
-    let Tested { cluster, saved, .. } = tested;
+fn check_deleted_group(fixture: &Fixture) {
+    let Fixture { cluster, backup, .. } = fixture;
     // SAFETY: handles are open, texts are texts.
     unsafe {
         let group = CreateClusterGroup(*cluster, w!("Lost"));
-        let make = |name| CreateClusterResource(group, name, w!("Generic Application"), 0);
-        let (program, provider) = (make(w!("Lost Program")), make(w!("Lost Provider")));
+        let create = |name| CreateClusterResource(group, name, w!("Generic Application"), 0);
+        let (program, provider) = (create(w!("Lost Program")), create(w!("Lost Provider")));
         assert_eq!(AddClusterResourceDependency(program, provider), 0);
         set(GetClusterGroupKey(group, KEY_ALL_ACCESS.0).expect("there"), w!("Priority"), 3_000);
-        assert_eq!(BackupClusterDatabase(*cluster, &text(saved)), 0);
+        assert_eq!(BackupClusterDatabase(*cluster, &text(backup)), 0);
         assert_eq!(DestroyClusterGroup(group), 0);
         assert!(OpenClusterGroup(*cluster, w!("Lost")).is_invalid());
 
-        assert_eq!(restore(saved, false), ERROR_INVALID_STATE.0);
+        assert_eq!(restore(backup, false), ERROR_INVALID_STATE.0);
         let namesake = CreateClusterGroup(*cluster, w!("lost"));
-        assert_eq!(restore(saved, true), ERROR_OBJECT_ALREADY_EXISTS.0, "another group has the name");
+        assert_eq!(restore(backup, true), ERROR_OBJECT_ALREADY_EXISTS.0, "another group has the name");
         assert_eq!(DeleteClusterGroup(namesake), 0);
-        assert_eq!(restore(saved, true), 0);
+        assert_eq!(restore(backup, true), 0);
 
         let again = OpenClusterGroup(*cluster, w!("Lost"));
         assert_eq!(get(GetClusterGroupKey(again, KEY_READ.0).expect("there"), w!("Priority")), Ok(3_000));
@@ -153,19 +153,19 @@ fn made_again(tested: &Tested) {
     }
 }
 
-fn refusals(tested: &Tested) {
-    let Tested { cluster, saved, .. } = tested;
+fn check_refusals(fixture: &Fixture) {
+    let Fixture { cluster, backup, .. } = fixture;
     let invalid = ERROR_INVALID_PARAMETER.0;
     // SAFETY: handles are open or made up, texts are texts.
     unsafe {
         assert_eq!(BackupClusterDatabase(*cluster, PCWSTR::null()), invalid);
-        assert_eq!(BackupClusterDatabase(*cluster, &text(&saved.join("nowhere"))), ERROR_FILE_NOT_FOUND.0);
-        assert_eq!(BackupClusterDatabase(HCLUSTER(0), &text(saved)), ERROR_INVALID_HANDLE.0);
+        assert_eq!(BackupClusterDatabase(*cluster, &text(&backup.join("nowhere"))), ERROR_FILE_NOT_FOUND.0);
+        assert_eq!(BackupClusterDatabase(HCLUSTER(0), &text(backup)), ERROR_INVALID_HANDLE.0);
         assert_eq!(RestoreClusterDatabase(PCWSTR::null(), false, w!("Q")), invalid);
     }
-    assert_eq!(restore(&saved.join("nowhere"), true), ERROR_FILE_NOT_FOUND.0);
-    let bytes = std::fs::read(saved.join("clusdb.quorate")).expect("it is there");
-    let damaged = folder("clusapi-backup-damaged");
+    assert_eq!(restore(&backup.join("nowhere"), true), ERROR_FILE_NOT_FOUND.0);
+    let bytes = std::fs::read(backup.join("clusdb.quorate")).expect("it is there");
+    let damaged = fresh_dir("clusapi-backup-damaged");
     for at in [0, bytes.len() / 2, bytes.len() - 1] {
         let mut changed = bytes.clone();
         changed[at] ^= 1;

@@ -1,6 +1,6 @@
 //! The cluster of these tests, and small words for what they do often.
 
-use crate::services::{Services, found, wait_until};
+use crate::services::{Services, start_cluster, wait_until};
 use std::sync::LazyLock;
 use windows::Win32::Foundation::{ERROR_MORE_DATA, GetLastError, WIN32_ERROR};
 use windows::Win32::Networking::Clustering::*;
@@ -8,39 +8,39 @@ use windows::core::{HSTRING, PWSTR};
 
 pub const TYPE: &str = "Generic Application";
 
-static SERVICES: LazyLock<Services> = LazyLock::new(|| found("clusapi", 3));
+static SERVICES: LazyLock<Services> = LazyLock::new(|| start_cluster("clusapi", 3));
 
 pub fn socket(node: u32) -> HSTRING {
     HSTRING::from(SERVICES.socket(node).to_str().expect("text"))
 }
 
 /// The folder is used as a cluster's name.
-pub fn folder() -> HSTRING {
+pub fn cluster_dir() -> HSTRING {
     HSTRING::from(SERVICES.dir.to_str().expect("text"))
 }
 
 /// What `quorate events` prints of all events that are kept.
 pub fn events() -> Vec<serde_json::Value> {
-    printed(&["events", "--limit", "0"])
+    cli_list(&["events", "--limit", "0"])
 }
 
 /// The list that a command prints.
-pub fn printed(command: &[&str]) -> Vec<serde_json::Value> {
-    let printed = SERVICES.text(1, &[&["-o", "json"], command].concat());
-    serde_json::from_str(&printed).expect("a list")
+pub fn cli_list(command: &[&str]) -> Vec<serde_json::Value> {
+    let cli_list = SERVICES.text(1, &[&["-o", "json"], command].concat());
+    serde_json::from_str(&cli_list).expect("a list")
 }
 
 /// The texts of events about an object that were recorded for this reason.
-pub fn recorded(object: &str, reason: &str) -> Vec<String> {
+pub fn events_with_reason(object: &str, reason: &str) -> Vec<String> {
     let events = events();
-    let wanted = events.iter().filter(|event| event["subject_name"] == object && event["reason"] == reason);
-    wanted.map(|event| event["text"].as_str().expect("a sentence").to_owned()).collect()
+    let matching = events.iter().filter(|event| event["subject_name"] == object && event["reason"] == reason);
+    matching.map(|event| event["text"].as_str().expect("a sentence").to_owned()).collect()
 }
 
 /// An event about an object was recorded for this reason, whose text has these words.
-pub fn assert_recorded(object: &str, reason: &str, words: &str) {
-    let texts = recorded(object, reason);
-    assert!(texts.iter().any(|text| text.contains(words)), "{object}, {reason:?}, {words:?}: {texts:?}");
+pub fn assert_recorded(object: &str, reason: &str, expected: &str) {
+    let texts = events_with_reason(object, reason);
+    assert!(texts.iter().any(|text| text.contains(expected)), "{object}, {reason:?}, {expected:?}: {texts:?}");
 }
 
 /// Has functions that take no cluster find this one.
@@ -135,10 +135,10 @@ pub fn property_list(properties: &[(&str, ListValue)]) -> Vec<u8> {
 }
 
 /// The text that a function writes, which is asked first how long it is.
-pub fn text_of(mut call: impl FnMut(PWSTR, &mut u32) -> u32) -> String {
+pub fn read_string(mut call: impl FnMut(PWSTR, &mut u32) -> u32) -> String {
     let mut length = 0;
-    let asked = call(PWSTR::null(), &mut length);
-    assert!(asked == 0 || asked == 234, "{asked}");
+    let code = call(PWSTR::null(), &mut length);
+    assert!(code == 0 || code == 234, "{code}");
     let mut buffer = vec![0_u16; length as usize + 1];
     length = buffer.len() as u32;
     assert_eq!(call(PWSTR(buffer.as_mut_ptr()), &mut length), 0);
@@ -165,7 +165,7 @@ pub fn wait_for_resource(resource: HRESOURCE, state: CLUSTER_RESOURCE_STATE) {
 }
 
 pub fn owner(group: HGROUP) -> String {
-    text_of(|buffer, length| {
+    read_string(|buffer, length| {
         // SAFETY: the buffer is as long as is said.
         let state = unsafe { GetClusterGroupState(group, Some(buffer), Some(length)) };
         if state.0 == -1 { last_error().0 } else { 0 }
@@ -173,7 +173,7 @@ pub fn owner(group: HGROUP) -> String {
 }
 
 /// What a control call answers, which is asked first how long that is, and then with one byte too little.
-pub fn ask(mut call: impl FnMut(Option<*mut core::ffi::c_void>, u32, *mut u32) -> u32) -> Vec<u8> {
+pub fn read_output(mut call: impl FnMut(Option<*mut core::ffi::c_void>, u32, *mut u32) -> u32) -> Vec<u8> {
     let mut size = 0;
     assert_eq!(call(None, 0, &raw mut size), 0);
     let mut bytes = vec![0_u8; size as usize];

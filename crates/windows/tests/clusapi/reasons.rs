@@ -11,7 +11,7 @@ use windows::core::{BOOL, HSTRING, PCWSTR, PWSTR, w};
 static HANDLER: Mutex<()> = Mutex::new(());
 
 #[test]
-fn changes_of_a_group_are_on_record_with_their_reasons() {
+fn group_changes_record_their_reasons() {
     // SAFETY: names are texts, lists are as long as is said.
     unsafe {
         let group = group("Reasoned");
@@ -34,7 +34,7 @@ fn changes_of_a_group_are_on_record_with_their_reasons() {
         assert_recorded("Reasoned 2", "a better name", "renamed");
         assert_recorded("Reasoned 2", "closing time", "offline");
         assert_eq!(DeleteClusterGroupEx(group, w!("too early")), ERROR_DIR_NOT_EMPTY.0);
-        assert_eq!(recorded("Reasoned 2", "too early"), [""; 0], "a refusal changes nothing");
+        assert_eq!(events_with_reason("Reasoned 2", "too early"), [""; 0], "a refusal changes nothing");
         let code = DestroyClusterGroupEx(group, w!("not needed"));
         assert!([0, ERROR_IO_PENDING.0].contains(&code), "{code}");
         crate::services::wait_until("the group is gone", || (group_state(group).0 == -1).then_some(()));
@@ -49,7 +49,7 @@ fn changes_of_a_group_are_on_record_with_their_reasons() {
 }
 
 #[test]
-fn changes_of_a_resource_are_on_record_with_their_reasons() {
+fn resource_changes_record_their_reasons() {
     // SAFETY: as above.
     unsafe {
         let one = group("Reasons One");
@@ -80,7 +80,7 @@ fn changes_of_a_resource_are_on_record_with_their_reasons() {
         assert_eq!(OfflineClusterResourceEx2(resource, 0, None, w!("at last")), ERROR_IO_PENDING.0);
         wait_for_resource(resource, ClusterResourceOffline);
         assert_eq!(DeleteClusterResourceEx(resource, w!("done with")), 0);
-        for (name, reason, words) in [
+        for (name, reason, expected) in [
             ("Argued", "a customer", "created"),
             ("Argued", "order matters", "Argument"),
             ("Argued", "needed now", "online"),
@@ -95,7 +95,7 @@ fn changes_of_a_resource_are_on_record_with_their_reasons() {
             ("Argued 2", "at last", "offline"),
             ("Argued 2", "done with", "deleted"),
         ] {
-            assert_recorded(name, reason, words);
+            assert_recorded(name, reason, expected);
         }
         assert_eq!(DeleteClusterResourceEx(resource, w!("done with")), ERROR_RESOURCE_NOT_AVAILABLE.0);
         assert_eq!((DeleteClusterResource(provider), DeleteClusterGroup(one), DeleteClusterGroup(two)), (0, 0, 0));
@@ -103,7 +103,7 @@ fn changes_of_a_resource_are_on_record_with_their_reasons() {
 }
 
 #[test]
-fn changes_of_types_and_names_are_on_record_with_their_reasons() {
+fn type_and_name_changes_record_their_reasons() {
     // SAFETY: as above.
     unsafe {
         let (cluster, name) = (cluster(), w!("Reasoned Type"));
@@ -122,8 +122,8 @@ fn changes_of_types_and_names_are_on_record_with_their_reasons() {
 }
 
 #[test]
-fn a_reason_is_cut_and_null_is_none() {
-    let _only = HANDLER.lock();
+fn long_reason_is_truncated_and_null_is_omitted() {
+    let _lock = HANDLER.lock();
     // SAFETY: as above.
     unsafe {
         let group = group("Wordy");
@@ -143,58 +143,65 @@ fn a_reason_is_cut_and_null_is_none() {
 }
 
 /// What a handler is given as its parameter: what it says, and the questions that it gets.
-struct Speech {
+struct HandlerState {
     reason: Vec<u16>,
-    asked: Mutex<Vec<String>>,
+    calls: Mutex<Vec<String>>,
 }
 
-unsafe extern "system" fn speak(parameter: *const c_void, cluster: HCLUSTER, text: PWSTR, size: *mut u32) -> BOOL {
+unsafe extern "system" fn supply_reason(
+    parameter: *const c_void,
+    cluster: HCLUSTER,
+    text: PWSTR,
+    size: *mut u32,
+) -> BOOL {
     // SAFETY: the test gave the parameter; the buffer has as many characters as is said.
     unsafe {
-        let speech = &*parameter.cast::<Speech>();
+        let state = &*parameter.cast::<HandlerState>();
         // The handle is one of the cluster that is changed; a change of the handler's own is not asked for a reason again.
-        let name = text_of(|buffer, length| GetClusterInformation(cluster, buffer, length, None));
-        let number = speech.asked.lock().map_or(0, |asked| asked.len());
+        let name = read_string(|buffer, length| GetClusterInformation(cluster, buffer, length, None));
+        let number = state.calls.lock().map_or(0, |calls| calls.len());
         let own = CreateClusterGroup(cluster, &HSTRING::from(format!("Made by a Handler {number} {:?}", text.0)));
-        let told = format!("{name} {} {}", DeleteClusterGroup(own), *size as usize > speech.reason.len());
-        let _ = speech.asked.lock().map(|mut asked| asked.push(told));
-        std::ptr::copy_nonoverlapping(speech.reason.as_ptr(), text.0, speech.reason.len());
-        *text.0.add(speech.reason.len()) = 0;
-        *size = speech.reason.len() as u32;
+        let entry = format!("{name} {} {}", DeleteClusterGroup(own), *size as usize > state.reason.len());
+        let _ = state.calls.lock().map(|mut calls| calls.push(entry));
+        std::ptr::copy_nonoverlapping(state.reason.as_ptr(), text.0, state.reason.len());
+        *text.0.add(state.reason.len()) = 0;
+        *size = state.reason.len() as u32;
     }
     true.into()
 }
 
-unsafe extern "system" fn keep_silent(_: *const c_void, _: HCLUSTER, text: PWSTR, _: *mut u32) -> BOOL {
+unsafe extern "system" fn decline(_: *const c_void, _: HCLUSTER, text: PWSTR, _: *mut u32) -> BOOL {
     // SAFETY: there is room for one character.
     unsafe { *text.0 = 0x78 };
     false.into()
 }
 
 /// Handlers that are never freed, kept here so that a search for lost memory does not report them.
-static KEPT: Mutex<Vec<usize>> = Mutex::new(Vec::new());
+static LEAKED: Mutex<Vec<usize>> = Mutex::new(Vec::new());
 
 #[test]
-fn a_handler_gives_reasons_for_calls_without_one() {
-    let _only = HANDLER.lock();
+fn handler_supplies_missing_reasons() {
+    let _lock = HANDLER.lock();
     // Never freed: a thread of another test may be asking when this one ends.
-    let speech =
-        Box::leak(Box::new(Speech { reason: "of the handler".encode_utf16().collect(), asked: Mutex::default() }));
-    let parameter = std::ptr::from_mut(speech).cast();
+    let state = Box::leak(Box::new(HandlerState {
+        reason: "of the handler".encode_utf16().collect(),
+        calls: Mutex::default(),
+    }));
+    let parameter = std::ptr::from_mut(state).cast();
     let handler =
         |function| Box::into_raw(Box::new(CLUSAPI_REASON_HANDLER { lpParameter: parameter, pfnHandler: function }));
-    let (speaking, silent) = (handler(Some(speak as _)), handler(Some(keep_silent as _)));
-    KEPT.lock().expect("whole").extend([speaking.addr(), silent.addr()]);
+    let (supplying, declining) = (handler(Some(supply_reason as _)), handler(Some(decline as _)));
+    LEAKED.lock().expect("whole").extend([supplying.addr(), declining.addr()]);
     // SAFETY: as above.
     unsafe {
         let group = group("Handled");
-        assert!(ClusapiSetReasonHandler(speaking).is_null());
+        assert!(ClusapiSetReasonHandler(supplying).is_null());
         assert_eq!(SetClusterGroupName(group, w!("Handled 2")), 0);
         assert_eq!(SetClusterGroupNameEx(group, w!("Handled 3"), PCWSTR::null()), 0);
         assert_eq!(SetClusterGroupNameEx(group, w!("Handled 4"), w!("of the call")), 0);
-        assert_eq!(ClusapiSetReasonHandler(silent), speaking);
+        assert_eq!(ClusapiSetReasonHandler(declining), supplying);
         assert_eq!(SetClusterGroupName(group, w!("Handled 5")), 0);
-        assert_eq!(ClusapiSetReasonHandler(std::ptr::null()), silent);
+        assert_eq!(ClusapiSetReasonHandler(std::ptr::null()), declining);
         assert_eq!(SetClusterGroupName(group, w!("Handled 6")), 0);
         assert_recorded("Handled 2", "of the handler", "renamed");
         assert_recorded("Handled 3", "of the handler", "renamed");
@@ -208,8 +215,8 @@ fn a_handler_gives_reasons_for_calls_without_one() {
             assert!(found.all(|event| event["reason"].is_null()), "{name}");
         }
         // Other tests change things meanwhile, and are asked as well.
-        let asked = (*parameter.cast::<Speech>()).asked.lock().expect("whole").clone();
-        assert!(asked.len() >= 2 && asked.iter().all(|told| told == "tested 0 true"), "{asked:?}");
+        let calls = (*parameter.cast::<HandlerState>()).calls.lock().expect("whole").clone();
+        assert!(calls.len() >= 2 && calls.iter().all(|entry| entry == "tested 0 true"), "{calls:?}");
         assert_eq!(DeleteClusterGroup(group), 0);
     }
 }

@@ -2,21 +2,21 @@
 
 use crate::fixture::*;
 use crate::services::wait_until;
-use crate::variants::refused;
+use crate::variants_with_reason::refused;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::Win32::System::Registry::{KEY_ALL_ACCESS, KEY_READ, REG_DWORD, REG_MULTI_SZ};
 use windows::core::{HSTRING, PCWSTR, PWSTR, w};
 
 /// A resource that ignores SIGTERM, so that it is OfflinePending until its timeout is over.
-fn stubborn(group: HGROUP, name: &str) -> HRESOURCE {
+fn slow_to_stop(group: HGROUP, name: &str) -> HRESOURCE {
     let resource = resource(group, name);
     set_private(resource, "CommandLine", "sh -c 'trap \"\" TERM; while :; do sleep 0.1; done'");
     resource
 }
 
 #[test]
-fn names_that_are_none_or_taken() {
+fn invalid_and_duplicate_names_are_refused() {
     // SAFETY: names are texts.
     unsafe {
         let cluster = cluster();
@@ -42,7 +42,7 @@ fn names_that_are_none_or_taken() {
 }
 
 #[test]
-fn the_core_objects_stay() {
+fn core_group_cannot_be_deleted() {
     // SAFETY: names are texts.
     unsafe {
         let cluster = cluster();
@@ -52,7 +52,7 @@ fn the_core_objects_stay() {
 }
 
 #[test]
-fn dependencies_in_circles_and_too_deep() {
+fn circular_and_deep_dependencies_are_refused() {
     // SAFETY: names are texts.
     unsafe {
         let group = group("Chained");
@@ -82,11 +82,11 @@ fn dependencies_in_circles_and_too_deep() {
 }
 
 #[test]
-fn what_is_pending_is_neither_started_nor_stopped() {
+fn pending_resource_refuses_operations() {
     // SAFETY: names are texts.
     unsafe {
         let group = group("Pending");
-        let resource = stubborn(group, "Pending Resource");
+        let resource = slow_to_stop(group, "Pending Resource");
         assert_eq!(FailClusterResource(resource), ERROR_INVALID_STATE.0);
         assert_eq!(OnlineClusterResource(resource), ERROR_IO_PENDING.0);
         wait_for_resource(resource, ClusterResourceOnline);
@@ -110,7 +110,7 @@ fn cluster_of(group: HGROUP) -> HCLUSTER {
 }
 
 #[test]
-fn owners_that_are_none() {
+fn invalid_owners_are_refused() {
     // SAFETY: names are texts.
     unsafe {
         let group = group("Owned");
@@ -122,13 +122,13 @@ fn owners_that_are_none() {
         assert_eq!(RemoveClusterResourceNode(resource, others[0]), 0);
         assert_eq!(RemoveClusterResourceNode(resource, others[0]), ERROR_CLUSTER_NODE_NOT_FOUND.0);
         assert_eq!(MoveClusterGroup(group, Some(others[0])), ERROR_NODE_CANT_HOST_RESOURCE.0);
-        let nobody = [HNODE(0x7777_7777)];
-        assert_eq!(SetClusterGroupNodeList(group, Some(&nobody)), ERROR_INVALID_HANDLE.0);
+        let bogus = [HNODE(0x7777_7777)];
+        assert_eq!(SetClusterGroupNodeList(group, Some(&bogus)), ERROR_INVALID_HANDLE.0);
     }
 }
 
 #[test]
-fn a_locked_group_is_not_moved() {
+fn locked_group_cannot_be_moved() {
     // SAFETY: names are texts.
     unsafe {
         let group = group("Locked");
@@ -142,7 +142,7 @@ fn a_locked_group_is_not_moved() {
 }
 
 #[test]
-fn a_paused_node_gets_no_group() {
+fn paused_node_accepts_no_group() {
     // SAFETY: names are texts.
     unsafe {
         let group = group("Not For The Paused");
@@ -157,14 +157,14 @@ fn a_paused_node_gets_no_group() {
 }
 
 #[test]
-fn keys_that_do_not_open() {
+fn read_only_handle_opens_no_writable_key() {
     // SAFETY: names are texts.
     unsafe {
         let group = group("With Keys");
         let resource = resource(group, "Resource With Keys");
         let cluster = cluster_of(group);
         let node = OpenClusterNode(cluster, w!("n1"));
-        let reading = OpenClusterEx(&socket(1), GENERIC_READ.0, None);
+        let reader = OpenClusterEx(&socket(1), GENERIC_READ.0, None);
         // A handle that only reads gives no key that writes.
         let group = OpenClusterGroupEx(cluster, w!("With Keys"), GENERIC_READ.0, None);
         assert!(GetClusterGroupKey(group, KEY_ALL_ACCESS.0).is_err());
@@ -173,7 +173,7 @@ fn keys_that_do_not_open() {
         assert!(GetClusterResourceKey(resource_read, KEY_ALL_ACCESS.0).is_err());
         let node_read = OpenClusterNodeEx(cluster, w!("n1"), GENERIC_READ.0, None);
         assert!(GetClusterNodeKey(node_read, KEY_ALL_ACCESS.0).is_err());
-        assert!(GetClusterResourceTypeKey(reading, &HSTRING::from(TYPE), KEY_ALL_ACCESS.0).is_err());
+        assert!(GetClusterResourceTypeKey(reader, &HSTRING::from(TYPE), KEY_ALL_ACCESS.0).is_err());
         assert_eq!(last_error(), ERROR_ACCESS_DENIED);
         for key in [GetClusterResourceKey(resource, KEY_READ.0), GetClusterNodeKey(node, KEY_READ.0)] {
             assert_eq!(ClusterRegCloseKey(key.expect("it opens")), 0);
@@ -182,7 +182,7 @@ fn keys_that_do_not_open() {
 }
 
 #[test]
-fn enumerations_end() {
+fn enumerations_refuse_invalid_arguments() {
     // SAFETY: handles are open, and nothing is written behind what is said.
     unsafe {
         let cluster = cluster();
@@ -211,15 +211,15 @@ fn enumerations_end() {
         assert!(ClusterResourceOpenEnumEx(cluster, PCWSTR::null(), 0, PCWSTR::null(), 0, 1).is_invalid());
         assert_eq!(last_error(), ERROR_INVALID_PARAMETER);
         assert!(ClusterNodeOpenEnum(node, 0x4000_0000).is_invalid());
-        assert!(ClusterResourceOpenEnum(crate::bare_handles::SCRATCH.resource, 0x4000_0000).is_invalid());
+        assert!(ClusterResourceOpenEnum(crate::all_functions::scratch::SCRATCH.resource, 0x4000_0000).is_invalid());
         assert!(ClusterResourceTypeOpenEnum(cluster, &HSTRING::from(TYPE), 0x4000_0000).is_invalid());
         assert_eq!(last_error(), ERROR_INVALID_PARAMETER);
-        assert!(ClusterGroupCloseEnum(ClusterGroupOpenEnum(crate::bare_handles::SCRATCH.group, 1)) == 0);
+        assert!(ClusterGroupCloseEnum(ClusterGroupOpenEnum(crate::all_functions::scratch::SCRATCH.group, 1)) == 0);
     }
 }
 
 #[test]
-fn a_node_that_never_came_up() {
+fn node_that_never_joined_is_refused() {
     // SAFETY: names are texts.
     unsafe {
         let cluster = cluster();
@@ -239,9 +239,9 @@ fn a_node_that_never_came_up() {
             ERROR_HOST_NODE_NOT_AVAILABLE: OnlineClusterGroupEx | OnlineClusterGroupEx2(group, Some(node), 0, None);
             ERROR_HOST_NODE_NOT_AVAILABLE: PauseClusterNodeEx | PauseClusterNodeEx2(n1, true, 0, Some(node));
         }
-        a_type_that_wants_all_nodes(cluster, group);
+        check_delete_requires_all_nodes(cluster, group);
         let interface = OpenClusterNetInterface(cluster, w!("n1 - lo"));
-        let network = HSTRING::from(crate::bare_handles::network_of(interface));
+        let network = HSTRING::from(crate::all_functions::scratch::network_of(interface));
         let mut length = 0;
         let none = GetClusterNetInterface(cluster, w!("n4"), &network, PWSTR::null(), &mut length);
         assert_eq!(none, ERROR_CLUSTER_NETINTERFACE_NOT_FOUND.0);
@@ -265,7 +265,7 @@ fn a_node_that_never_came_up() {
 }
 
 /// CLUS_CHAR_DELETE_REQUIRES_ALL_NODES, while a node is not there.
-unsafe fn a_type_that_wants_all_nodes(cluster: HCLUSTER, group: HGROUP) {
+unsafe fn check_delete_requires_all_nodes(cluster: HCLUSTER, group: HGROUP) {
     // SAFETY: names are texts.
     unsafe {
         let of_type = w!("Wants All Nodes");
@@ -285,7 +285,7 @@ unsafe fn a_type_that_wants_all_nodes(cluster: HCLUSTER, group: HGROUP) {
 
 /// A type that is on one node alone is not asked about on another.
 #[test]
-fn a_type_that_a_node_does_not_have() {
+fn type_unsupported_on_node_is_refused() {
     // SAFETY: names are texts.
     unsafe {
         let (cluster, of_type) = (cluster(), w!("Of One Node"));
@@ -294,14 +294,14 @@ fn a_type_that_a_node_does_not_have() {
         let owners = [utf16("1"), vec![0; 2]].concat();
         assert_eq!(crate::registry::set(key, "PossibleOwners", REG_MULTI_SZ, &owners), 0);
         let [n1, n2] = [w!("n1"), w!("n2")].map(|name| OpenClusterNode(cluster, name));
-        let asked = CLUSCTL_RESOURCE_TYPE_GET_CLASS_INFO.0.cast_unsigned();
-        assert_eq!(ClusterResourceTypeControl(cluster, of_type, Some(n1), asked, None, 0, None, 0, None), 0);
+        let get_class = CLUSCTL_RESOURCE_TYPE_GET_CLASS_INFO.0.cast_unsigned();
+        assert_eq!(ClusterResourceTypeControl(cluster, of_type, Some(n1), get_class, None, 0, None, 0, None), 0);
         refused! {
             ERROR_CLUSTER_RESTYPE_NOT_SUPPORTED: ClusterResourceTypeControl | ClusterResourceTypeControlEx(
-                cluster, of_type, Some(n2), asked, None, 0, None, 0, None
+                cluster, of_type, Some(n2), get_class, None, 0, None, 0, None
             );
             ERROR_CLUSTER_RESTYPE_NOT_SUPPORTED: ClusterResourceTypeControlAsUser | ClusterResourceTypeControlAsUserEx(
-                cluster, of_type, Some(n2), asked, None, 0, None, 0, None
+                cluster, of_type, Some(n2), get_class, None, 0, None, 0, None
             );
         }
         assert_eq!(DeleteClusterResourceType(cluster, of_type), 0);
@@ -310,7 +310,7 @@ fn a_type_that_a_node_does_not_have() {
 
 /// What is told and not set.
 #[test]
-fn a_property_that_is_only_read() {
+fn read_only_property_cannot_be_set() {
     // SAFETY: the list is as long as is said.
     unsafe {
         let group = group("Read Only Properties");

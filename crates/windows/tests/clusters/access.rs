@@ -1,7 +1,7 @@
 //! Who may read and who may change a cluster, as programs find it. Callers over the network stand here for users with no more rights than the
-//! list gives them; `crates/quorate/tests/cluster/access.rs` does the same with other users of the machine.
+//! list gives them; `crates/quorate/tests/cluster/security/access_list.rs` does the same with other users of the machine.
 
-use crate::services::found;
+use crate::services::start_cluster;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::Win32::System::SystemServices::MAXIMUM_ALLOWED;
@@ -18,7 +18,7 @@ const DELETE: u32 = 2;
 const ANONYMOUS: PCWSTR = w!("S-1-5-7");
 
 /// The level that is granted, or why there is none.
-fn opened(name: &HSTRING, desired: u32) -> Result<(HCLUSTER, u32), WIN32_ERROR> {
+fn open(name: &HSTRING, desired: u32) -> Result<(HCLUSTER, u32), WIN32_ERROR> {
     let mut granted = 0;
     // SAFETY: the name is a text.
     unsafe {
@@ -33,32 +33,32 @@ fn set(cluster: HCLUSTER, account: PCWSTR, access: u32, control: u32) -> u32 {
 }
 
 #[test]
-fn the_list_decides_what_a_handle_may_do() {
-    let services = found("clusapi-access", 1);
-    let near = HSTRING::from(services.socket(1).to_str().expect("text"));
-    let far = HSTRING::from(services.client_address.as_str());
+fn access_list_limits_handles() {
+    let services = start_cluster("clusapi-access", 1);
+    let local = HSTRING::from(services.socket(1).to_str().expect("text"));
+    let remote = HSTRING::from(services.client_address.as_str());
     // SAFETY: names are texts.
     unsafe {
-        let administrator = OpenCluster(&near);
+        let administrator = OpenCluster(&local);
         assert!(!administrator.is_invalid(), "{:?}", GetLastError());
 
         // Without a list the port is as open as the settings made it.
-        let (before, granted) = opened(&far, MAXIMUM_ALLOWED).expect("the port is open");
+        let (before, granted) = open(&remote, MAXIMUM_ALLOWED).expect("the port is open");
         assert_eq!(granted, GENERIC_ALL.0);
         let group = CreateClusterGroup(before, w!("Before"));
         assert!(!group.is_invalid(), "{:?}", GetLastError());
 
         // The account that is let in now is the only one.
         assert_eq!(set(administrator, w!("root"), ALL, ALLOW), 0);
-        assert_eq!(opened(&far, MAXIMUM_ALLOWED), Err(ERROR_ACCESS_DENIED));
+        assert_eq!(open(&remote, MAXIMUM_ALLOWED), Err(ERROR_ACCESS_DENIED));
         assert_eq!(OnlineClusterGroup(group, None), ERROR_ACCESS_DENIED.0, "a handle that was opened before");
-        assert!(!OpenCluster(&near).is_invalid(), "an administrator needs no entry");
+        assert!(!OpenCluster(&local).is_invalid(), "an administrator needs no entry");
 
         assert_eq!(set(administrator, ANONYMOUS, READ, ALLOW), 0);
-        assert_eq!(opened(&far, GENERIC_ALL.0), Err(ERROR_ACCESS_DENIED));
-        assert!(OpenCluster(&far).is_invalid());
+        assert_eq!(open(&remote, GENERIC_ALL.0), Err(ERROR_ACCESS_DENIED));
+        assert!(OpenCluster(&remote).is_invalid());
         assert_eq!(GetLastError(), ERROR_ACCESS_DENIED);
-        let (reader, granted) = opened(&far, MAXIMUM_ALLOWED).expect("may read");
+        let (reader, granted) = open(&remote, MAXIMUM_ALLOWED).expect("may read");
         assert_eq!(granted, GENERIC_READ.0);
         assert!(OpenClusterGroup(reader, w!("Before")).is_invalid(), "which asks for all");
         assert_eq!(GetLastError(), ERROR_ACCESS_DENIED);
@@ -69,10 +69,10 @@ fn the_list_decides_what_a_handle_may_do() {
 
         // What is added adds up, and what is denied is denied.
         assert_eq!(set(administrator, w!("Everyone"), 2, ALLOW), 0);
-        assert_eq!(opened(&far, GENERIC_ALL.0).map(|(_, granted)| granted), Ok(GENERIC_ALL.0));
+        assert_eq!(open(&remote, GENERIC_ALL.0).map(|(_, granted)| granted), Ok(GENERIC_ALL.0));
         assert_eq!(OnlineClusterGroup(group, None), 0, "the handle that was opened before");
         assert_eq!(set(administrator, ANONYMOUS, NONE, DENY), 0);
-        assert_eq!(opened(&far, GENERIC_READ.0).map(drop), Err(ERROR_ACCESS_DENIED));
+        assert_eq!(open(&remote, GENERIC_READ.0).map(drop), Err(ERROR_ACCESS_DENIED));
         assert_eq!(GetClusterGroupState(read, None, None), ClusterGroupStateUnknown);
         assert_eq!(GetLastError(), ERROR_ACCESS_DENIED);
 
@@ -80,7 +80,7 @@ fn the_list_decides_what_a_handle_may_do() {
         for account in [ANONYMOUS, w!("Everyone"), w!("root")] {
             assert_eq!(set(administrator, account, 0, DELETE), 0);
         }
-        assert_eq!(opened(&far, GENERIC_ALL.0).map(|(_, granted)| granted), Ok(GENERIC_ALL.0));
+        assert_eq!(open(&remote, GENERIC_ALL.0).map(|(_, granted)| granted), Ok(GENERIC_ALL.0));
     }
     let events = services.text(1, &["-o", "json", "events", "--limit", "0"]);
     assert!(events.contains("was set to S-1-22-1-0 full, S-1-5-7 read; before: "), "{events}");
@@ -110,8 +110,8 @@ fn control(cluster: HCLUSTER, properties: &[(&str, u32, Vec<u8>)]) -> u32 {
 }
 
 #[test]
-fn the_control_code_does_the_same() {
-    let services = found("clusapi-access-control", 1);
+fn control_code_sets_account_access() {
+    let services = start_cluster("clusapi-access-control", 1);
     let name = HSTRING::from(services.socket(1).to_str().expect("text"));
     let text = |text: &str| (0x0001_0003, utf16(text));
     let number = |number: u32| (0x0001_0002, number.to_le_bytes().to_vec());
@@ -139,8 +139,8 @@ fn the_control_code_does_the_same() {
 }
 
 #[test]
-fn what_is_no_account_and_no_access_is_refused() {
-    let services = found("clusapi-access-refused", 1);
+fn invalid_account_or_access_is_refused() {
+    let services = start_cluster("clusapi-access-refused", 1);
     let name = HSTRING::from(services.socket(1).to_str().expect("text"));
     // SAFETY: names are texts.
     unsafe {

@@ -1,6 +1,6 @@
 //! Nodes that are evicted, and what a cluster of one node refuses.
 
-use crate::services::{Services, found, wait_until};
+use crate::services::{Services, start_cluster, wait_until};
 use lab::services::free_address;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -42,14 +42,14 @@ fn add(services: &Services, name: &str, address: &str) {
 }
 
 #[test]
-fn an_evicted_node_is_cleaned_up_or_said_not_to_be() {
-    let services = found("clusapi-eviction", 3);
-    let folder = HSTRING::from(services.dir.to_str().expect("text"));
-    let (waiting, nobody) = (free_address().to_string(), free_address().to_string());
+fn eviction_reports_the_cleanup_result() {
+    let services = start_cluster("clusapi-eviction", 3);
+    let dir = HSTRING::from(services.dir.to_str().expect("text"));
+    let (waiting, unreachable) = (free_address().to_string(), free_address().to_string());
     let _machine = Machine::start(&services, &waiting);
     // SAFETY: names are texts, places are where they are said to be.
     unsafe {
-        let cluster = OpenCluster(&folder);
+        let cluster = OpenCluster(&dir);
         assert!(!cluster.is_invalid(), "{:?}", GetLastError());
         let mut status = HRESULT(7);
 
@@ -68,13 +68,13 @@ fn an_evicted_node_is_cleaned_up_or_said_not_to_be() {
         assert!(services.text(1, &["events"]).contains("scrapped"));
 
         // There is no answer from there.
-        add(&services, "n6", &nobody);
+        add(&services, "n6", &unreachable);
         let node = OpenClusterNode(cluster, w!("n6"));
         assert_eq!(EvictClusterNodeEx(node, 0, &mut status), ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP.0);
         assert_eq!(status, HRESULT::from_win32(ERROR_CLUSTER_NODE_UNREACHABLE.0));
         assert!(OpenClusterNode(cluster, w!("n6")).is_invalid());
 
-        add(&services, "n7", &nobody);
+        add(&services, "n7", &unreachable);
         let node = OpenClusterNode(cluster, w!("n7"));
         let code = EvictClusterNodeEx2(node, 0, &mut status, w!("it never answered"));
         assert_eq!(code, ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP.0);
@@ -97,25 +97,25 @@ fn an_evicted_node_is_cleaned_up_or_said_not_to_be() {
             (!opened.is_invalid()).then_some(opened)
         });
         let n3 = OpenClusterNode(cluster, w!("n3"));
-        services.end(3);
+        services.kill(3);
         wait_until("the node is down", || (GetClusterNodeState(n3) == ClusterNodeDown).then_some(()));
         assert_eq!(EvictClusterNode(n3), 0);
         let name = CLUSCTL_NETINTERFACE_GET_NAME.0.cast_unsigned();
-        let asked = [
+        let codes = [
             ClusterNetInterfaceControl(interface, None, name, None, 0, None, 0, None),
             ClusterNetInterfaceControlEx(interface, None, name, None, 0, None, 0, None, w!("refused")),
         ];
-        assert_eq!(asked, [ERROR_CLUSTER_NETINTERFACE_NOT_FOUND.0; 2]);
+        assert_eq!(codes, [ERROR_CLUSTER_NETINTERFACE_NOT_FOUND.0; 2]);
     }
 }
 
 #[test]
-fn a_cluster_of_one_node_has_nowhere_to_drain_to() {
-    let services = found("clusapi-alone", 1);
-    let folder = HSTRING::from(services.dir.to_str().expect("text"));
+fn single_node_cannot_be_drained_or_evicted() {
+    let services = start_cluster("clusapi-alone", 1);
+    let dir = HSTRING::from(services.dir.to_str().expect("text"));
     // SAFETY: as above.
     unsafe {
-        let cluster = OpenCluster(&folder);
+        let cluster = OpenCluster(&dir);
         let node = OpenClusterNode(cluster, w!("n1"));
         let drained = [
             PauseClusterNodeEx(node, true, 0, None),

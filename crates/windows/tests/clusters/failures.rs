@@ -1,7 +1,7 @@
 //! What a program sees when the service dies that it is connected to, and with it a node.
 
-use crate::services::programs::{LANGUAGES, compile, libraries};
-use crate::services::{built, found, wait_until};
+use crate::services::programs::{LANGUAGES, compile, library_dir};
+use crate::services::{binary_path, start_cluster, wait_until};
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
@@ -12,12 +12,12 @@ use windows::Win32::Networking::Clustering::*;
 use windows::core::{HSTRING, PCWSTR, PWSTR, w};
 
 #[test]
-fn handles_stay_valid_when_the_service_dies() {
-    let services = found("clusapi-failures", 3);
-    let folder = HSTRING::from(services.dir.to_str().expect("text"));
+fn handles_survive_service_failure() {
+    let services = start_cluster("clusapi-failures", 3);
+    let dir = HSTRING::from(services.dir.to_str().expect("text"));
     // SAFETY: names are texts, buffers are as long as is said.
     unsafe {
-        let cluster = OpenCluster(&folder);
+        let cluster = OpenCluster(&dir);
         assert!(!cluster.is_invalid(), "{:?}", GetLastError());
         let group = CreateClusterGroup(cluster, w!("Surviving"));
         let node = OpenClusterNode(cluster, w!("n1"));
@@ -28,11 +28,11 @@ fn handles_stay_valid_when_the_service_dies() {
         assert!(!port.is_invalid(), "{:?}", GetLastError());
         assert_eq!(OnlineClusterGroup(group, None), 0, "an empty group has nothing to start");
 
-        services.end(1);
+        services.kill(1);
         wait_until("the group is elsewhere", || (owner(group) != "n1").then_some(()));
         wait_until("the node is down", || (GetClusterNodeState(node) == ClusterNodeDown).then_some(()));
         assert!(GetClusterGroupState(group, None, None).0 >= 0);
-        a_node_that_is_down_carries_nothing_out(cluster, node, group);
+        check_down_node_is_refused(cluster, node, group);
         let again = OpenClusterGroup(cluster, w!("Surviving"));
         assert!(!again.is_invalid(), "{:?}", GetLastError());
         let n3 = OpenClusterNode(cluster, w!("n3"));
@@ -41,9 +41,9 @@ fn handles_stay_valid_when_the_service_dies() {
         wait_until("the group has moved", || (owner(group) == "n3").then_some(()));
 
         let reconnect = CLUSTER_CHANGE_CLUSTER_RECONNECT.0.cast_unsigned();
-        let (mut key, mut told, mut length) = (0, 0, 0);
-        while told != reconnect {
-            let code = GetClusterNotify(port, &mut key, &mut told, PWSTR::null(), &mut length, 20_000);
+        let (mut key, mut change, mut length) = (0, 0, 0);
+        while change != reconnect {
+            let code = GetClusterNotify(port, &mut key, &mut change, PWSTR::null(), &mut length, 20_000);
             assert_eq!((code, key), (0, 5));
         }
         assert!(CloseClusterNotifyPort(port).as_bool() && CloseCluster(cluster).as_bool());
@@ -51,7 +51,7 @@ fn handles_stay_valid_when_the_service_dies() {
 }
 
 /// It is named for control calls, and without it the quorum hangs by each of the others.
-unsafe fn a_node_that_is_down_carries_nothing_out(cluster: HCLUSTER, down: HNODE, group: HGROUP) {
+unsafe fn check_down_node_is_refused(cluster: HCLUSTER, down: HNODE, group: HGROUP) {
     // SAFETY: the handles are open, buffers are as long as is said.
     unsafe {
         assert_eq!(ClusterRegSyncDatabase(cluster, 0), 0, "it is left out");
@@ -67,21 +67,21 @@ unsafe fn a_node_that_is_down_carries_nothing_out(cluster: HCLUSTER, down: HNODE
         let class = CLUSCTL_RESOURCE_GET_CLASS_INFO.0.cast_unsigned();
         assert_eq!(ClusterResourceControl(core, Some(down), class, None, 0, None, 0, None), refused);
         assert_eq!(ClusterResourceControlAsUser(core, Some(down), class, None, 0, None, 0, None), refused);
-        let why = w!("refused");
+        let reason = w!("refused");
         let name = CLUSCTL_NODE_GET_NAME.0.cast_unsigned();
-        assert_eq!(ClusterNodeControlEx(down, Some(down), name, None, 0, None, 0, None, why), refused);
-        assert_eq!(ClusterControlEx(cluster, Some(down), fqdn, None, 0, None, 0, None, why), refused);
+        assert_eq!(ClusterNodeControlEx(down, Some(down), name, None, 0, None, 0, None, reason), refused);
+        assert_eq!(ClusterControlEx(cluster, Some(down), fqdn, None, 0, None, 0, None, reason), refused);
         let class = CLUSCTL_RESOURCE_TYPE_GET_CLASS_INFO.0.cast_unsigned();
         let of_type = w!("Generic Application");
-        let answer = ClusterResourceTypeControlEx(cluster, of_type, Some(down), class, None, 0, None, 0, None, why);
-        assert_eq!(answer, refused);
+        let result = ClusterResourceTypeControlEx(cluster, of_type, Some(down), class, None, 0, None, 0, None, reason);
+        assert_eq!(result, refused);
         assert_eq!(ClusterResourceTypeControl(cluster, of_type, Some(down), class, None, 0, None, 0, None), refused);
         for (voter, lost) in [([49_u16, 0], 0_u32), ([50, 0], 1)] {
             let check = CLUSCTL_CLUSTER_CHECK_VOTER_DOWN.0.cast_unsigned();
-            let (mut answer, mut size) = (9_u32, 0);
-            let (input, output) = (Some(voter.as_ptr().cast()), Some((&raw mut answer).cast()));
+            let (mut result, mut size) = (9_u32, 0);
+            let (input, output) = (Some(voter.as_ptr().cast()), Some((&raw mut result).cast()));
             let code = ClusterControl(cluster, None, check, input, 4, output, 4, Some(&raw mut size));
-            assert_eq!((code, answer, size), (0, lost, 4), "without the node that is down, and without another one");
+            assert_eq!((code, result, size), (0, lost, 4), "without the node that is down, and without another one");
         }
     }
 }
@@ -95,13 +95,13 @@ fn owner(group: HGROUP) -> String {
 
 /// The service that is left can be connected to, and changes nothing by itself.
 #[test]
-fn a_minority_changes_nothing() {
-    let services = found("clusapi-minority", 3);
+fn minority_refuses_changes() {
+    let services = start_cluster("clusapi-minority", 3);
     let socket = HSTRING::from(services.socket(1).to_str().expect("text"));
     // SAFETY: names are texts.
     let node = unsafe { OpenClusterNode(OpenCluster(&socket), w!("n1")) };
-    services.end(2);
-    services.end(3);
+    services.kill(2);
+    services.kill(3);
     // SAFETY: names are texts.
     unsafe {
         wait_until("the majority is missed", || {
@@ -116,23 +116,23 @@ fn a_minority_changes_nothing() {
         });
         // Other questions wait for an answer, a state is unknown at once.
         wait_until("a call ends sooner than one that waits for the majority can", || {
-            let begun = Instant::now();
+            let started_at = Instant::now();
             assert_eq!((GetClusterNodeState(node), GetLastError()), (ClusterNodeStateUnknown, ERROR_CLUSTER_NO_QUORUM));
-            (begun.elapsed() < Duration::from_secs(5)).then_some(())
+            (started_at.elapsed() < Duration::from_secs(5)).then_some(())
         });
     }
 }
 
 /// What has to ask a service that is gone says so, and the handle stays what it is.
 #[test]
-fn a_cluster_whose_services_are_gone_enumerates_nothing() {
-    let services = found("clusapi-gone", 1);
-    let folder = HSTRING::from(services.dir.to_str().expect("text"));
+fn enumeration_fails_when_all_services_are_down() {
+    let services = start_cluster("clusapi-gone", 1);
+    let dir = HSTRING::from(services.dir.to_str().expect("text"));
     // SAFETY: names are null or texts.
     unsafe {
-        let cluster = OpenCluster(&folder);
+        let cluster = OpenCluster(&dir);
         assert!(!cluster.is_invalid(), "{:?}", GetLastError());
-        services.end(1);
+        services.kill(1);
         let sockets = HSTRING::from(services.socket(1).to_str().expect("text"));
         wait_until("the service has ended", || OpenCluster(&sockets).is_invalid().then_some(()));
         let none = PCWSTR::null();
@@ -151,27 +151,27 @@ fn a_cluster_whose_services_are_gone_enumerates_nothing() {
 
 /// The same tour of the interface in Rust, C and C++, each with a cluster of its own; it watches while n3 dies.
 #[test]
-fn programs_tour_a_cluster_while_a_node_dies() {
-    let libraries = libraries("tours");
-    let mut programs = vec![("rust", built("tour"))];
+fn tour_runs_while_a_node_fails() {
+    let libraries = library_dir("tours");
+    let mut programs = vec![("rust", binary_path("tour"))];
     programs.extend(LANGUAGES.map(|language| (language.1, compile("tour.c", &libraries, language))));
     for (language, program) in programs {
-        let services = found(&format!("clusapi-tour-{language}"), 3);
+        let services = start_cluster(&format!("clusapi-tour-{language}"), 3);
         let backup = services.dir.join("backup");
         std::fs::create_dir(&backup).expect("the folder can be made");
         let mut tour = Command::new(program);
         tour.env("LD_LIBRARY_PATH", &libraries).arg(&services.dir).arg(&backup).stdout(Stdio::piped());
         let mut tour = tour.spawn().expect("it runs");
-        let mut printed = Vec::new();
+        let mut lines = Vec::new();
         for line in BufReader::new(tour.stdout.take().expect("it is piped")).lines() {
             let line = line.expect("text");
             if line == "watching" {
-                services.end(3);
+                services.kill(3);
             }
-            printed.push(line);
+            lines.push(line);
         }
-        assert!(tour.wait().expect("it ran").success(), "{language}: {printed:?}");
-        let owner = printed[4].strip_prefix("online on ").expect("an owner").to_owned();
+        assert!(tour.wait().expect("it ran").success(), "{language}: {lines:?}");
+        let owner = lines[4].strip_prefix("online on ").expect("an owner").to_owned();
         let expected = [
             "cluster tested",
             "node n1",
@@ -186,34 +186,34 @@ fn programs_tour_a_cluster_while_a_node_dies() {
             "watching",
             "n3 is down",
         ];
-        assert_eq!(printed, expected, "{language}");
+        assert_eq!(lines, expected, "{language}");
         assert!(std::fs::read_dir(&backup).expect("the backup's folder").next().is_some(), "{language}");
     }
 }
 
 /// Nothing that it calls raises SIGPIPE, which ends a program in C that does not expect it.
 #[test]
-fn a_program_in_c_calls_on_when_its_service_dies() {
-    let libraries = libraries("calls-on");
+fn c_program_survives_service_failure() {
+    let libraries = library_dir("calls-on");
     let program = compile("calls_on.c", &libraries, LANGUAGES[0]);
-    let services = found("clusapi-calls-on", 3);
+    let services = start_cluster("clusapi-calls-on", 3);
     // The first service over its socket, and the last one over TCP.
     for (cluster, connected) in [(services.client_address.clone(), 3), (services.dir.display().to_string(), 1)] {
         let mut program = Command::new(&program);
         program.env("LD_LIBRARY_PATH", &libraries).arg(&cluster).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut program = program.spawn().expect("it runs");
         let mut input = program.stdin.take().expect("it is piped");
-        let mut printed = BufReader::new(program.stdout.take().expect("it is piped")).lines();
-        let mut calls = || {
+        let mut lines = BufReader::new(program.stdout.take().expect("it is piped")).lines();
+        let mut made_progress = || {
             writeln!(input).expect("it runs");
-            let line = printed.next().expect("it runs").expect("text");
+            let line = lines.next().expect("it runs").expect("text");
             (line != "0").then_some(())
         };
-        wait_until("calls", &mut calls);
+        wait_until("calls", &mut made_progress);
         if connected == 1 {
-            services.end(1);
-            let _ = calls();
-            wait_until("calls to another service", &mut calls);
+            services.kill(1);
+            let _ = made_progress();
+            wait_until("calls to another service", &mut made_progress);
         }
         drop(input);
         let status = program.wait().expect("it ran");

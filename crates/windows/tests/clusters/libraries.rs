@@ -1,15 +1,15 @@
 //! Resource types that are libraries: the templates in `examples/greeter` are compiled as their first lines say, and a resource DLL for Windows as
 //! it is. They are registered, and then they have to live with what befalls them.
 
-use crate::services::programs::{libraries_for_windows, more_arguments};
-use crate::services::{Services, found, wait_until};
+use crate::services::programs::{extra_cflags, windows_library_dir};
+use crate::services::{Services, start_cluster, wait_until};
 use rustix::process::Signal;
 use std::io::Read;
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::time::Duration;
-use systemd::stand_in::StandIn;
+use systemd::fake::FakeSystemd;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::HSTRING;
 
@@ -20,33 +20,33 @@ fn template(file: &str) -> PathBuf {
 }
 
 /// Compiles a template in C or C++, linked with the libraries of the same build.
-fn compiled(source: &str, compiler: &str, standard: &str) -> PathBuf {
-    compiled_with(&template(source), compiler, &[standard])
+fn compile_template(source: &str, compiler: &str, standard: &str) -> PathBuf {
+    compile_library(&template(source), compiler, &[standard])
 }
 
-fn compiled_with(source: &Path, compiler: &str, options: &[&str]) -> PathBuf {
-    let folder = libraries_for_windows(&format!("library-{}", source.file_name().expect("a file").display()));
+fn compile_library(source: &Path, compiler: &str, options: &[&str]) -> PathBuf {
+    let dir = windows_library_dir(&format!("library-{}", source.file_name().expect("a file").display()));
     let clusapi = Path::new(env!("CARGO_MANIFEST_DIR")).join("../clusapi");
-    let library = folder.join("library.so");
+    let library = dir.join("library.so");
     let mut build = Command::new(compiler);
     build.args(["-Wall", "-Wextra", "-Werror", "-Wno-unknown-pragmas", "-Wno-cast-function-type"]);
     build.args(["-fshort-wchar", "-shared", "-fPIC"]);
     build.args(options).arg("-I").arg(clusapi.join("include/windows")).arg(source).arg("-o").arg(&library);
-    build.arg(format!("-Wl,-rpath,{}", folder.display())).arg("-L").arg(&folder);
-    build.args(["-lclusapi-windows", "-lclusapi", "-pthread"]).args(more_arguments());
+    build.arg(format!("-Wl,-rpath,{}", dir.display())).arg("-L").arg(&dir);
+    build.args(["-lclusapi-windows", "-lclusapi", "-pthread"]).args(extra_cflags());
     let output = build.output().expect("a compiler is there");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     library
 }
 
 /// The template in Rust, which cargo builds beside this test.
-fn built_with_cargo() -> PathBuf {
+fn rust_template() -> PathBuf {
     std::env::current_exe().expect("a test is a program").with_file_name("libgreeter.so")
 }
 
 /// A cluster in which the resource is online, and the port where it greets.
-fn greeting(name: &str, library: &Path) -> (Services, u16) {
-    let cluster = found(name, 3);
+fn start_greeter(name: &str, library: &Path) -> (Services, u16) {
+    let cluster = start_cluster(name, 3);
     let port = lab::services::free_address().port();
     let library = library.to_str().expect("text");
     cluster.text(1, &["resource-type", "create", "Greeter", "--dll-name", library]);
@@ -59,32 +59,32 @@ fn greeting(name: &str, library: &Path) -> (Services, u16) {
 
 /// The node from which the greeting comes, `None` while there is none.
 fn greeted_by(port: u16) -> Option<u32> {
-    let mut visitor = TcpStream::connect(("127.0.0.1", port)).ok()?;
-    visitor.set_read_timeout(Some(Duration::from_secs(2))).ok()?;
+    let mut client = TcpStream::connect(("127.0.0.1", port)).ok()?;
+    client.set_read_timeout(Some(Duration::from_secs(2))).ok()?;
     let mut text = String::new();
-    visitor.read_to_string(&mut text).ok()?;
+    client.read_to_string(&mut text).ok()?;
     text.strip_prefix("Welcome from n")?.trim().parse().ok()
 }
 
 /// The process in which the library runs.
-fn process(cluster: &Services) -> Option<u32> {
+fn host_pid(cluster: &Services) -> Option<u32> {
     let is_library = |pid: &u32| {
         let line = std::fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
         line.split(|byte| *byte == 0).nth(1) == Some(b"resource-library")
     };
-    lab::processes_naming(&cluster.dir).into_iter().find(is_library)
+    lab::processes_mentioning(&cluster.dir).into_iter().find(is_library)
 }
 
 /// It comes back where its process is killed, and on another node when its service is.
-fn outlives_process_and_node(cluster: &Services, port: u16) {
+fn assert_recovers(cluster: &Services, port: u16) {
     let owner = greeted_by(port).expect("it is online");
-    let first = process(cluster).expect("it has one");
+    let first = host_pid(cluster).expect("it has one");
     lab::kill(first, Signal::KILL);
     wait_until("another process greets", || {
-        let other = process(cluster).filter(|pid| *pid != first)?;
+        let other = host_pid(cluster).filter(|pid| *pid != first)?;
         greeted_by(port).map(|_| other)
     });
-    cluster.end(owner);
+    cluster.kill(owner);
     wait_until("another node greets", || greeted_by(port).filter(|node| *node != owner));
 }
 
@@ -132,16 +132,16 @@ fn one_number(name: &str, number: u32) -> Vec<u8> {
 }
 
 #[test]
-fn a_library_in_c_serves_and_answers_for_its_properties() {
-    let (cluster, port) = greeting("library-in-c", &compiled("greeter.c", "gcc", "-std=gnu11"));
+fn a_library_in_c_handles_properties_and_failover() {
+    let (cluster, port) = start_greeter("library-in-c", &compile_template("greeter.c", "gcc", "-std=gnu11"));
     let owner = greeted_by(port).expect("it greets as soon as it is online");
     // Asked through each node: the library runs on one of them.
     for node in 1..=3 {
         let (code, names) = control(&cluster, node, CLUSCTL_RESOURCE_ENUM_PRIVATE_PROPERTIES, &[]);
         let names: Vec<u16> = names.chunks(2).map(|unit| u16::from_le_bytes([unit[0], unit[1]])).collect();
         assert_eq!((code, String::from_utf16(&names).unwrap().as_str()), (0, "Port\0Greeting\0\0"));
-        let wrong = one_number("Port", 70_000);
-        assert_ne!(control(&cluster, node, CLUSCTL_RESOURCE_VALIDATE_PRIVATE_PROPERTIES, &wrong).0, 0);
+        let invalid = one_number("Port", 70_000);
+        assert_ne!(control(&cluster, node, CLUSCTL_RESOURCE_VALIDATE_PRIVATE_PROPERTIES, &invalid).0, 0);
         // What the library leaves to the cluster.
         let (code, name) = control(&cluster, node, CLUSCTL_RESOURCE_GET_NAME, &[]);
         assert_eq!((code, name.len()), (0, 2 * (RESOURCE.len() + 1)));
@@ -153,62 +153,71 @@ fn a_library_in_c_serves_and_answers_for_its_properties() {
     cluster.text(1, &["group", "offline", "Web"]);
     assert_eq!(greeted_by(port), None);
     cluster.text(1, &["group", "online", "Web"]);
-    outlives_process_and_node(&cluster, other);
+    assert_recovers(&cluster, other);
 }
 
 #[test]
-fn a_library_in_cpp_outlives_process_and_node() {
-    let (cluster, port) = greeting("library-in-cpp", &compiled("greeter.cpp", "g++", "-std=c++17"));
-    outlives_process_and_node(&cluster, port);
+fn a_library_in_cpp_survives_process_and_node_failure() {
+    let (cluster, port) = start_greeter("library-in-cpp", &compile_template("greeter.cpp", "g++", "-std=c++17"));
+    assert_recovers(&cluster, port);
 }
 
 #[test]
-fn a_library_in_rust_outlives_process_and_node() {
-    let (cluster, port) = greeting("library-in-rust", &built_with_cargo());
-    outlives_process_and_node(&cluster, port);
+fn a_library_in_rust_survives_process_and_node_failure() {
+    let (cluster, port) = start_greeter("library-in-rust", &rust_template());
+    assert_recovers(&cluster, port);
 }
 
 /// What the library answers about its type, without a named node and on each one.
-fn asked_of_type(cluster: &Services, type_name: &str, code: CLUSCTL_RESOURCE_TYPE_CODES) -> Vec<(u32, Vec<u8>)> {
+fn query_type(cluster: &Services, type_name: &str, code: CLUSCTL_RESOURCE_TYPE_CODES) -> Vec<(u32, Vec<u8>)> {
     let socket = cluster.socket(1);
     // SAFETY: names are texts, buffers are as long as is said.
     unsafe {
         let opened = OpenCluster(&HSTRING::from(socket.to_str().expect("text")));
         let nodes = (1..=3).map(|node| Some(OpenClusterNode(opened, &HSTRING::from(format!("n{node}")))));
-        let ask = |node: Option<HNODE>| {
+        let query = |node: Option<HNODE>| {
             let (mut output, mut size, name) = (vec![0_u8; 256], 0, HSTRING::from(type_name));
-            let (place, room) = (output.as_mut_ptr().cast(), output.len() as u32);
+            let (buffer, capacity) = (output.as_mut_ptr().cast(), output.len() as u32);
             let code = code.0.cast_unsigned();
-            let code =
-                ClusterResourceTypeControl(opened, &name, node, code, None, 0, Some(place), room, Some(&raw mut size));
+            let code = ClusterResourceTypeControl(
+                opened,
+                &name,
+                node,
+                code,
+                None,
+                0,
+                Some(buffer),
+                capacity,
+                Some(&raw mut size),
+            );
             output.truncate(size as usize);
             (code, output)
         };
-        let answers = [None].into_iter().chain(nodes).map(ask).collect();
+        let results = [None].into_iter().chain(nodes).map(query).collect();
         assert!(CloseCluster(opened).as_bool());
-        answers
+        results
     }
 }
 
 /// The process that the latest start of the resource has said to be online.
-fn watched(cluster: &Services) -> Option<u32> {
+fn watched_pid(cluster: &Services) -> Option<u32> {
     let log = cluster.text(1, &["resource", "log", RESOURCE]);
-    let (_, said) = log.rsplit_once("Process ")?;
-    said.split_once(" is online")?.0.parse().ok()
+    let (_, rest) = log.rsplit_once("Process ")?;
+    rest.split_once(" is online")?.0.parse().ok()
 }
 
 #[test]
-fn a_library_answers_while_its_resource_is_offline_and_watches_a_process() {
+fn a_library_handles_offline_controls_and_monitors_a_process() {
     const NAMES: &str = "CommandLine\0CurrentDirectory\0SettleTime\0StopTime\0";
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("../clusapi/tests/c/libraries/warden.c");
     let library =
-        compiled_with(&source, "gcc", &["-std=c11", "-Wno-missing-braces", "-Wno-missing-field-initializers"]);
-    let cluster = found("library-that-watches", 3);
+        compile_library(&source, "gcc", &["-std=c11", "-Wno-missing-braces", "-Wno-missing-field-initializers"]);
+    let cluster = start_cluster("library-that-watches", 3);
     cluster.text(1, &["resource-type", "create", "Warden", "--dll-name", library.to_str().expect("text")]);
     cluster.text(1, &["group", "create", "Web"]);
     cluster.text(1, &["resource", "create", RESOURCE, "--group", "Web", "--type", "Warden"]);
-    for answer in asked_of_type(&cluster, "Warden", CLUSCTL_RESOURCE_TYPE_ENUM_PRIVATE_PROPERTIES) {
-        assert_eq!(answer, (0, utf16(NAMES)));
+    for result in query_type(&cluster, "Warden", CLUSCTL_RESOURCE_TYPE_ENUM_PRIVATE_PROPERTIES) {
+        assert_eq!(result, (0, utf16(NAMES)));
     }
     let command = |line: &str| one_value("CommandLine", 0x0001_0003, &utf16(line));
     for node in 1..=3 {
@@ -216,17 +225,17 @@ fn a_library_answers_while_its_resource_is_offline_and_watches_a_process() {
         let (code, needed) = control(&cluster, node, CLUSCTL_RESOURCE_GET_REQUIRED_DEPENDENCIES, &[]);
         assert!(code == 0 && needed.windows(24).any(|part| part == &utf16("Network Name")[..24]));
         // One by its table, the other by its own rule.
-        for wrong in [one_number("SettleTime", 60_001), command("")] {
-            assert_eq!(control(&cluster, node, CLUSCTL_RESOURCE_VALIDATE_PRIVATE_PROPERTIES, &wrong).0, 87);
+        for invalid in [one_number("SettleTime", 60_001), command("")] {
+            assert_eq!(control(&cluster, node, CLUSCTL_RESOURCE_VALIDATE_PRIVATE_PROPERTIES, &invalid).0, 87);
         }
     }
     let set = control(&cluster, 2, CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES, &command("sh -c \"sleep 1000 & wait\""));
     assert_eq!(set.0, 0, "it does not run, so nothing is left to do");
 
     cluster.text(1, &["group", "online", "Web"]);
-    let first = wait_until("what it has started", || watched(&cluster));
+    let first = wait_until("what it has started", || watched_pid(&cluster));
     lab::kill(first, Signal::KILL);
-    let second = wait_until("another process", || watched(&cluster).filter(|process| *process != first));
+    let second = wait_until("another process", || watched_pid(&cluster).filter(|pid| *pid != first));
     cluster.text(1, &["group", "offline", "Web"]);
     wait_until("it is ended with its resource", || {
         let ended = !Path::new(&format!("/proc/{second}")).exists();
@@ -235,28 +244,32 @@ fn a_library_answers_while_its_resource_is_offline_and_watches_a_process() {
 }
 
 /// `quorate resource-type test`, with what the library gets from its surroundings.
-fn tried(library: &Path, arguments: &[&str], systemd: &StandIn) -> (Output, String) {
+fn run_type_test(library: &Path, arguments: &[&str], systemd: &FakeSystemd) -> (Output, String) {
     let mut test = Command::new(crate::services::program());
     test.args(["resource-type", "test"]).arg(library).args(arguments);
     let output = test.env("DBUS_SYSTEM_BUS_ADDRESS", &systemd.address).output().expect("it runs");
-    let told = String::from_utf8_lossy(&output.stdout).into_owned();
-    (output, told)
+    let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
+    (output, stdout)
 }
 
 #[test]
-fn a_library_is_led_through_its_life_without_a_cluster() {
+fn a_library_is_checked_by_resource_type_test() {
     let Some(_) = lab::program_or_skip("dbus-daemon") else { return };
-    let systemd = StandIn::start();
+    let systemd = FakeSystemd::start();
     systemd.define("stewarded.service", "sleep 1000");
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("../clusapi/tests/c/libraries/steward.cpp");
-    let steward = compiled_with(&source, "g++", &["-std=c++17", "-Wno-missing-field-initializers"]);
-    let (output, told) = tried(&steward, &["--name", "Steward", "ServiceName=stewarded"], &systemd);
-    assert!(output.status.success() && !told.contains("WRONG"), "{told}{}", String::from_utf8_lossy(&output.stderr));
+    let steward = compile_library(&source, "g++", &["-std=c++17", "-Wno-missing-field-initializers"]);
+    let (output, stdout) = run_type_test(&steward, &["--name", "Steward", "ServiceName=stewarded"], &systemd);
+    assert!(
+        output.status.success() && !stdout.contains("WRONG"),
+        "{stdout}{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
 
-    let (output, told) = tried(&steward, &["--name", "Steward", "ServiceName=nothing"], &systemd);
-    assert!(!output.status.success(), "{told}");
-    assert!(told.contains("WRONG  starts (online)") && told.contains("service 'nothing'. Error: 1060"), "{told}");
-    assert!(told.contains("did not come online"), "{told}");
-    let (output, told) = tried(&steward, &["ServiceName=stewarded"], &systemd);
-    assert!(!output.status.success() && told.contains("--name TYPE"), "{told}");
+    let (output, stdout) = run_type_test(&steward, &["--name", "Steward", "ServiceName=nothing"], &systemd);
+    assert!(!output.status.success(), "{stdout}");
+    assert!(stdout.contains("WRONG  starts (online)") && stdout.contains("service 'nothing'. Error: 1060"), "{stdout}");
+    assert!(stdout.contains("did not come online"), "{stdout}");
+    let (output, stdout) = run_type_test(&steward, &["ServiceName=stewarded"], &systemd);
+    assert!(!output.status.success() && stdout.contains("--name TYPE"), "{stdout}");
 }

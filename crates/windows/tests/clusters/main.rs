@@ -10,4 +10,4 @@ mod eviction;
 mod failures;
 mod libraries;
 mod memory;
-mod source;
+mod source_compatibility;

@@ -1,8 +1,8 @@
 //! The programs in C that look for what handles leave behind, and for threads that get into each other's way, in a small measure.
 //! `crates/windows/test-memory` runs them in a large one, under tools that see more.
 
-use crate::services::found;
-use crate::services::programs::{LANGUAGES, compile, libraries};
+use crate::services::programs::{LANGUAGES, compile, library_dir};
+use crate::services::start_cluster;
 use std::collections::BTreeSet;
 use std::process::Command;
 
@@ -10,30 +10,30 @@ const THREADS: &str = "32";
 
 /// What a program prints.
 fn run(name: &str, source: &str, arguments: &[&str]) -> String {
-    let libraries = libraries(&format!("{name}-libraries"));
+    let libraries = library_dir(&format!("{name}-libraries"));
     let program = compile(source, &libraries, LANGUAGES[0]);
-    let services = found(name, 3);
+    let services = start_cluster(name, 3);
     let mut program = Command::new(program);
     program.env("LD_LIBRARY_PATH", &libraries).arg(&services.dir).args(arguments);
     let output = program.output().expect("it runs");
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{source}: {}: {said}", output.status);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{source}: {}: {stderr}", output.status);
     String::from_utf8(output.stdout).expect("text")
 }
 
 /// The types of handles in the header.
-fn kinds() -> BTreeSet<&'static str> {
+fn handle_types() -> BTreeSet<&'static str> {
     let header = include_str!("../../../clusapi/include/clusapi.h");
     let types = header.lines().filter_map(|line| line.strip_prefix("typedef ptrdiff_t ")?.strip_suffix(';'));
     types.chain(["HKEY", "HANDLE"]).collect()
 }
 
 #[test]
-fn handles_of_every_kind_leave_nothing_behind() {
-    let printed = run("memory-handles", "handles.c", &["20"]);
-    let tried: BTreeSet<&str> = printed.split_whitespace().collect();
-    let missing: Vec<_> = kinds().into_iter().filter(|kind| !tried.contains(kind)).collect();
-    assert!(tried.len() > missing.len() && missing.is_empty(), "{missing:?} are kinds that handles.c does not know");
+fn handles_do_not_leak() {
+    let stdout = run("memory-handles", "handles.c", &["20"]);
+    let covered: BTreeSet<&str> = stdout.split_whitespace().collect();
+    let missing: Vec<_> = handle_types().into_iter().filter(|kind| !covered.contains(kind)).collect();
+    assert!(covered.len() > missing.len() && missing.is_empty(), "{missing:?} are kinds that handles.c does not know");
 }
 
 #[test]
@@ -42,7 +42,7 @@ fn threads_share_a_connection_and_its_handles() {
 }
 
 #[test]
-fn functions_that_read_lists_stay_in_them() {
-    let printed = run("memory-lists", "cut_lists.c", &[]);
-    assert!(printed.starts_with("25 functions, "), "{printed}");
+fn list_readers_stay_in_bounds() {
+    let stdout = run("memory-lists", "cut_lists.c", &[]);
+    assert!(stdout.starts_with("25 functions, "), "{stdout}");
 }

@@ -6,10 +6,10 @@
 #[path = "../services/mod.rs"]
 mod services;
 
-mod adding;
-mod creating;
-mod destroying;
+mod add_node;
+mod create_cluster;
+mod destroy_cluster;
 mod fixture;
-mod replacing;
-mod shutting_down;
-mod standing;
+mod machine_status;
+mod replace_node;
+mod shutdown;

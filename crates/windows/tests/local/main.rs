@@ -6,7 +6,7 @@
 #[path = "../services/mod.rs"]
 mod services;
 
-use services::found;
+use services::start_cluster;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
 use windows::core::{HSTRING, PCWSTR, w};
@@ -26,9 +26,9 @@ fn last_error() -> WIN32_ERROR {
 }
 
 #[test]
-fn the_local_cluster_is_asked() {
-    let services = found("clusapi-local", 1);
-    let near = HSTRING::from(services.socket(1).to_str().expect("text"));
+fn functions_without_a_handle_use_the_local_cluster() {
+    let services = start_cluster("clusapi-local", 1);
+    let local = HSTRING::from(services.socket(1).to_str().expect("text"));
     let share = services.dir.join("share");
     std::fs::create_dir_all(&share).expect("the folder can be made");
     services.text(1, &["quorum", "set", "--file-share", share.to_str().expect("text")]);
@@ -38,18 +38,18 @@ fn the_local_cluster_is_asked() {
     // SAFETY: names are texts, places are there.
     unsafe {
         assert_eq!(ResUtilVerifyShutdownSafe(0, 0, &mut result), 1722);
-        use_as_local(&near);
+        use_as_local(&local);
         assert_eq!((ResUtilVerifyShutdownSafe(0, 0, &mut result), result), (0, CLUSTER_QUORUM_LOST.0.cast_unsigned()));
 
-        let cluster = OpenCluster(&near);
-        the_witness_is_a_core_resource(cluster);
+        let cluster = OpenCluster(&local);
+        check_witness_is_core_resource(cluster);
         assert_eq!(ClusterSetAccountAccess(cluster, w!("root"), 3, 0), 0);
         assert_eq!(ClusterSetAccountAccess(cluster, ANONYMOUS, READ, 0), 0);
-        who_may_read_gets_no_more(&HSTRING::from(services.client_address.as_str()));
+        check_read_only_user(&HSTRING::from(services.client_address.as_str()));
     }
 }
 
-unsafe fn the_witness_is_a_core_resource(cluster: HCLUSTER) {
+unsafe fn check_witness_is_core_resource(cluster: HCLUSTER) {
     let (mut name, mut witness) = (HRESOURCE(0), HRESOURCE(0));
     // SAFETY: names are texts, places are there.
     unsafe {
@@ -64,34 +64,34 @@ unsafe fn the_witness_is_a_core_resource(cluster: HCLUSTER) {
     }
 }
 
-unsafe extern "system" fn never(_: HCLUSTER, _: HRESOURCE, _: HRESOURCE, _: *mut core::ffi::c_void) -> u32 {
+unsafe extern "system" fn never_called(_: HCLUSTER, _: HRESOURCE, _: HRESOURCE, _: *mut core::ffi::c_void) -> u32 {
     1
 }
 
 /// Over a connection of a user whom the access list only lets read.
-unsafe fn who_may_read_gets_no_more(far: &HSTRING) {
-    use_as_local(far);
+unsafe fn check_read_only_user(remote: &HSTRING) {
+    use_as_local(remote);
     let (address, all, read) = (w!("IP Address"), GENERIC_ALL.0, GENERIC_READ.0);
     let network = CLUS_RESOURCE_CLASS_INFO_0_0_0 { rc: CLUS_RESCLASS_NETWORK };
     let network = CLUS_RESOURCE_CLASS_INFO_0_0 { Anonymous: network, SubClass: 0 };
     let mut network = CLUS_RESOURCE_CLASS_INFO { Anonymous: CLUS_RESOURCE_CLASS_INFO_0 { Anonymous: network } };
     // SAFETY: names are texts, and callbacks are those of their functions.
     unsafe {
-        let reader = OpenClusterEx(far, read, None);
+        let reader = OpenClusterEx(remote, read, None);
         let name = OpenClusterResourceEx(reader, w!("Cluster Name"), read, None);
         assert!(!name.is_invalid(), "{:?}", last_error());
         let own = HANDLE(std::ptr::without_provenance_mut(name.0.cast_unsigned()));
         let denied = ERROR_ACCESS_DENIED.0;
         assert_eq!(ResUtilGetCoreClusterResourcesEx(reader, None, None, all), denied);
         let nothing = std::ptr::null_mut();
-        let enumerated = ResUtilEnumResourcesEx2(reader, name, PCWSTR::null(), Some(never), nothing, all);
+        let enumerated = ResUtilEnumResourcesEx2(reader, name, PCWSTR::null(), Some(never_called), nothing, all);
         assert_eq!(enumerated, denied);
-        for (wanted, expected) in [(all, ERROR_ACCESS_DENIED), (read, ERROR_RESOURCE_NOT_FOUND)] {
+        for (desired, expected) in [(all, ERROR_ACCESS_DENIED), (read, ERROR_RESOURCE_NOT_FOUND)] {
             let searches: [&dyn Fn(*mut CLUS_RESOURCE_CLASS_INFO) -> HRESOURCE; 4] = [
-                &|_| ResUtilGetResourceDependencyEx(own, address, wanted),
-                &|_| ResUtilGetResourceNameDependencyEx(w!("Cluster Name"), address, wanted),
-                &|_| ResUtilGetResourceDependencyByNameEx(reader, own, address, true, wanted),
-                &|class| ResUtilGetResourceDependencyByClassEx(reader, own, class, true, wanted),
+                &|_| ResUtilGetResourceDependencyEx(own, address, desired),
+                &|_| ResUtilGetResourceNameDependencyEx(w!("Cluster Name"), address, desired),
+                &|_| ResUtilGetResourceDependencyByNameEx(reader, own, address, true, desired),
+                &|class| ResUtilGetResourceDependencyByClassEx(reader, own, class, true, desired),
             ];
             for search in searches {
                 assert!(search(&raw mut network).is_invalid());

@@ -9,23 +9,23 @@ use std::sync::Once;
 pub type Calls = BTreeMap<String, BTreeSet<u32>>;
 
 /// Has the calls written when this process ends.
-pub fn leave_at_the_end() {
+pub fn save_at_exit() {
     static ONCE: Once = Once::new();
-    extern "C" fn leave() {
+    extern "C" fn save() {
         // After a skipped test the record would be incomplete.
         if lab::skipped() > 0 {
             return;
         }
         let mut text = String::new();
-        for (name, codes) in clusapi::witness::calls() {
+        for (name, codes) in clusapi::call_coverage::calls() {
             let codes: Vec<String> = codes.iter().map(u32::to_string).collect();
             let _ = writeln!(text, "{name} {}", codes.join(" "));
         }
-        let file = folder().join(program());
-        let _ = std::fs::create_dir_all(folder()).and_then(|()| std::fs::write(file, text));
+        let file = run_dir().join(program());
+        let _ = std::fs::create_dir_all(run_dir()).and_then(|()| std::fs::write(file, text));
     }
     // SAFETY: the function takes nothing, and does not unwind.
-    ONCE.call_once(|| assert_eq!(unsafe { libc::atexit(leave) }, 0));
+    ONCE.call_once(|| assert_eq!(unsafe { libc::atexit(save) }, 0));
 }
 
 /// The name of this test program: its file is `name-hash`.
@@ -36,19 +36,19 @@ fn program() -> String {
 }
 
 /// What a program left that the same run of cargo started; none when it did not run, or skipped a test.
-pub fn left(program: &str) -> Option<Calls> {
+pub fn load(program: &str) -> Option<Calls> {
     let mut calls = Calls::new();
-    let text = std::fs::read_to_string(folder().join(program)).ok()?;
+    let text = std::fs::read_to_string(run_dir().join(program)).ok()?;
     for line in text.lines() {
-        let mut words = line.split(' ');
-        let codes = calls.entry(words.next().expect("a name").to_owned()).or_default();
-        codes.extend(words.map(|code| code.parse::<u32>().expect("a code")));
+        let mut fields = line.split(' ');
+        let codes = calls.entry(fields.next().expect("a name").to_owned()).or_default();
+        codes.extend(fields.map(|code| code.parse::<u32>().expect("a code")));
     }
     Some(calls)
 }
 
 /// Its own for each run of cargo, which is the parent of all test programs, so that nothing of an earlier run counts.
-fn folder() -> PathBuf {
+fn run_dir() -> PathBuf {
     let parent = std::os::unix::process::parent_id();
     let stat = std::fs::read_to_string(format!("/proc/{parent}/stat")).unwrap_or_default();
     // proc(5): the 22nd field is when it started, and the second, in parentheses, may have blanks.

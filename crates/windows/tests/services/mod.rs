@@ -16,25 +16,25 @@ use std::time::Duration;
 /// The longest that a test waits for something that has to happen.
 pub const DEADLINE: Duration = Duration::from_secs(60);
 /// Names a folder with the programs, for tests that are built with what services are not to be slowed down by.
-const PROGRAMS: &str = "QUORATE_TEST_PROGRAMS";
+const PROGRAMS_ENV: &str = "QUORATE_TEST_PROGRAMS";
 
 /// A new cluster of nodes n1, n2, ..., all of them up and with long leases, in an empty folder of this name.
-pub fn found(name: &str, count: u32) -> Services {
-    calls::leave_at_the_end();
-    Services::found(&program(), &new_folder(name), count).with_lease(lab::Lease::Long)
+pub fn start_cluster(name: &str, count: u32) -> Services {
+    calls::save_at_exit();
+    Services::bootstrap(&program(), &fresh_dir(name), count).with_lease(lab::Lease::Long)
 }
 
 /// Services of so many machines that are no nodes yet, in an empty folder of this name.
 pub fn unconfigured(name: &str, count: u32) -> Services {
-    calls::leave_at_the_end();
-    Services::unconfigured(&program(), &new_folder(name), count)
+    calls::save_at_exit();
+    Services::unconfigured(&program(), &fresh_dir(name), count)
 }
 
-fn new_folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).expect("the folder can be made");
-    folder
+fn fresh_dir(name: &str) -> PathBuf {
+    let dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    let _ = std::fs::remove_dir_all(&dir);
+    std::fs::create_dir_all(&dir).expect("the folder can be made");
+    dir
 }
 
 /// Waits until `condition` gives something. `what` says what was waited for, when the time is over.
@@ -44,7 +44,7 @@ pub fn wait_until<T>(what: &str, condition: impl FnMut() -> Option<T>) -> T {
 
 /// The program of the same build.
 pub fn program() -> PathBuf {
-    built("quorate")
+    binary_path("quorate")
 }
 
 /// A socket that only the administrator of the machine could connect to. It ends with what is returned.
@@ -56,21 +56,21 @@ pub fn forbidden_socket(path: &Path) -> UnixListener {
 }
 
 /// In a thread that may open no file as an administrator.
-pub fn as_ordinary_user<T: Send>(call: impl FnOnce() -> T + Send) -> T {
+pub fn as_unprivileged_user<T: Send>(call: impl FnOnce() -> T + Send) -> T {
     /// "nobody"
-    const ORDINARY: libc::uid_t = 65_534;
+    const NOBODY: libc::uid_t = 65_534;
     let unprivileged = || {
         // SAFETY: it takes a number, and is about this thread alone.
-        unsafe { libc::setfsuid(ORDINARY) };
+        unsafe { libc::setfsuid(NOBODY) };
         call()
     };
     std::thread::scope(|scope| scope.spawn(unprivileged).join().expect("no panic"))
 }
 
 /// A program of another package and of the same build.
-pub fn built(program: &str) -> PathBuf {
-    match std::env::var_os(PROGRAMS) {
-        Some(folder) => PathBuf::from(folder).join(program),
-        None => lab::built(program).unwrap_or_else(|error| panic!("{error}")),
+pub fn binary_path(program: &str) -> PathBuf {
+    match std::env::var_os(PROGRAMS_ENV) {
+        Some(dir) => PathBuf::from(dir).join(program),
+        None => lab::workspace_binary(program).unwrap_or_else(|error| panic!("{error}")),
     }
 }

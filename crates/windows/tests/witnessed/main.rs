@@ -26,27 +26,27 @@ const WITH_SHARED_VOLUME: &str = include_str!("../c/shared_volume.c");
 #[test]
 fn every_function_is_called_by_a_test() {
     let Some(calls) = all_calls() else { return };
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for name in AREAS.iter().flat_map(|area| area.functions) {
         let succeeds_here = calls.get(*name).is_some_and(|codes| codes.contains(&0));
         let succeeds_with_volume = WITH_SHARED_VOLUME.contains(&format!("EXPECT(0, {name}("));
         match (succeeds_here || succeeds_with_volume, ALWAYS_REFUSED.contains(name)) {
-            (false, false) => wrong.push(format!("{name} is never called with success")),
-            (true, true) => wrong.push(format!("{name} succeeds, and needs no exemption")),
+            (false, false) => failures.push(format!("{name} is never called with success")),
+            (true, true) => failures.push(format!("{name} succeeds, and needs no exemption")),
             _ => {}
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 #[test]
 fn every_documented_error_is_provoked_by_a_test() {
     let Some(calls) = all_calls() else { return };
-    let (excused, depends) = (
-        not_provoked(|heading| !heading.starts_with(SHOWN_WHERE)),
-        not_provoked(|heading| heading.starts_with(SHOWN_WHERE)),
+    let (excused, optional) = (
+        not_provoked(|heading| !heading.starts_with(MACHINE_DEPENDENT)),
+        not_provoked(|heading| heading.starts_with(MACHINE_DEPENDENT)),
     );
-    let (mut wrong, mut stale, mut seen, mut all) = (Vec::new(), Vec::new(), 0, 0);
+    let (mut missing, mut stale, mut seen, mut all) = (Vec::new(), Vec::new(), 0, 0);
     for (name, errors) in &documented() {
         for error in errors {
             let code = Win32Code::named(error).unwrap_or_else(|| panic!("{error} is no code")).number();
@@ -55,14 +55,14 @@ fn every_documented_error_is_provoked_by_a_test() {
             all += 1;
             seen += usize::from(provoked);
             match (provoked, excused.contains(&pair)) {
-                (false, false) if !depends.contains(&pair) => wrong.push(format!("{name} {error}")),
+                (false, false) if !optional.contains(&pair) => missing.push(format!("{name} {error}")),
                 (true, true) => stale.push(format!("{name} {error}")),
                 _ => {}
             }
         }
     }
     println!("{seen} of {all} documented errors are provoked");
-    assert!(wrong.is_empty(), "{} of {all} are neither provoked nor excused:\n{}", wrong.len(), wrong.join("\n"));
+    assert!(missing.is_empty(), "{} of {all} are neither provoked nor excused:\n{}", missing.len(), missing.join("\n"));
     assert!(stale.is_empty(), "these are provoked and need no excuse:\n{}", stale.join("\n"));
 }
 
@@ -70,9 +70,9 @@ fn every_documented_error_is_provoked_by_a_test() {
 fn all_calls() -> Option<Calls> {
     let mut all = Calls::new();
     for program in PROGRAMS {
-        let missing =
+        let skip_reason =
             || format!("it needs every test of `{program}` to have run: cargo test --workspace, with nothing skipped");
-        for (function, codes) in lab::or_skip(calls::left(program).ok_or_else(|| lab::Skip(missing())))? {
+        for (function, codes) in lab::or_skip(calls::load(program).ok_or_else(|| lab::Skip(skip_reason())))? {
             all.entry(function).or_default().extend(codes);
         }
     }
@@ -82,16 +82,16 @@ fn all_calls() -> Option<Calls> {
 /// By function.
 fn documented() -> BTreeMap<String, Vec<String>> {
     let lines = include_str!("documented.txt").lines().filter(|line| !line.starts_with('#'));
-    let words = lines.map(|line| line.split(' ').map(str::to_owned));
-    words.map(|mut words| (words.next().expect("a name"), words.collect())).collect()
+    let fields = lines.map(|line| line.split(' ').map(str::to_owned));
+    fields.map(|mut fields| (fields.next().expect("a name"), fields.collect())).collect()
 }
 
 /// How the heading begins of what some machines cannot show.
-const SHOWN_WHERE: &str = "# Shown where";
+const MACHINE_DEPENDENT: &str = "# Shown where";
 
 /// `FUNCTION ERROR` under headings that say why: those under the headings that are meant.
-fn not_provoked(meant: impl Fn(&str) -> bool) -> BTreeSet<(String, String)> {
-    let paragraphs = include_str!("not_provoked.txt").split("\n\n").filter(|paragraph| meant(paragraph));
+fn not_provoked(filter: impl Fn(&str) -> bool) -> BTreeSet<(String, String)> {
+    let paragraphs = include_str!("not_provoked.txt").split("\n\n").filter(|paragraph| filter(paragraph));
     let lines = paragraphs.flat_map(str::lines).filter(|line| !line.is_empty() && !line.starts_with('#'));
     let pairs = lines.map(|line| line.split_once(' ').expect("a function and an error"));
     pairs.map(|(function, error)| (function.to_owned(), error.to_owned())).collect()

@@ -7,11 +7,11 @@ use proto::DecodeError;
 use proto::error::required;
 
 /// The form that this version writes and reads. In 2 the client socket may be open for every user: the program that takes it over asks the access list.
-pub const FORM: u32 = 2;
+pub const FORMAT_VERSION: u32 = 2;
 
 /// What the bytes begin with.
-const MARK: [u8; 8] = *b"quorateH";
-const HEAD_BYTES: usize = MARK.len() + 4;
+const MAGIC: [u8; 8] = *b"quorateH";
+const HEADER_BYTES: usize = MAGIC.len() + 4;
 /// Of the seed of the release key.
 const SEED_BYTES: usize = 32;
 
@@ -22,8 +22,8 @@ pub mod v1 {
 
 pub fn encode_memory(memory: &Memory) -> Vec<u8> {
     let body = memory.encode_to_vec();
-    let mut bytes = Vec::with_capacity(HEAD_BYTES + body.len());
-    bytes.extend_from_slice(&MARK);
+    let mut bytes = Vec::with_capacity(HEADER_BYTES + body.len());
+    bytes.extend_from_slice(&MAGIC);
     bytes.extend_from_slice(&crc32fast::hash(&body).to_be_bytes());
     bytes.extend_from_slice(&body);
     bytes
@@ -31,12 +31,12 @@ pub fn encode_memory(memory: &Memory) -> Vec<u8> {
 
 /// Refuses what is damaged, of another form, or says less than a successor needs.
 pub fn decode_memory(bytes: &[u8]) -> Result<Memory, DecodeError> {
-    let (head, body) = bytes.split_at_checked(HEAD_BYTES).ok_or(DecodeError::Missing("memory.head"))?;
-    let (mark, sum) = head.split_at(MARK.len());
-    if mark != MARK {
+    let (header, body) = bytes.split_at_checked(HEADER_BYTES).ok_or(DecodeError::Missing("memory.head"))?;
+    let (magic, checksum) = header.split_at(MAGIC.len());
+    if magic != MAGIC {
         return Err(DecodeError::Invalid("memory.mark"));
     }
-    if sum != crc32fast::hash(body).to_be_bytes() {
+    if checksum != crc32fast::hash(body).to_be_bytes() {
         return Err(DecodeError::Invalid("memory.checksum"));
     }
     let memory = Memory::decode(body)?;
@@ -45,32 +45,32 @@ pub fn decode_memory(bytes: &[u8]) -> Result<Memory, DecodeError> {
 }
 
 fn check(memory: &Memory) -> Result<(), DecodeError> {
-    let known = |holds: bool, field| if holds { Ok(()) } else { Err(DecodeError::Invalid(field)) };
-    known(memory.form == FORM, "memory.form")?;
-    known(memory.release_seed.len() == SEED_BYTES, "memory.release_seed")?;
-    known(memory.cluster_instance.len() == 16, "memory.cluster_instance")?;
-    known(memory.number > 0, "memory.number")?;
-    known(memory.until_ns > 0, "memory.until")?;
+    let ensure = |condition: bool, field| if condition { Ok(()) } else { Err(DecodeError::Invalid(field)) };
+    ensure(memory.form == FORMAT_VERSION, "memory.form")?;
+    ensure(memory.release_seed.len() == SEED_BYTES, "memory.release_seed")?;
+    ensure(memory.cluster_instance.len() == 16, "memory.cluster_instance")?;
+    ensure(memory.number > 0, "memory.number")?;
+    ensure(memory.until_ns > 0, "memory.until")?;
     required(memory.host.as_ref(), "memory.host")?;
     memory.attempts.iter().try_for_each(check_attempt)?;
     let ordered = memory.attempts.windows(2).all(|pair| pair[0].resource < pair[1].resource);
-    known(ordered, "memory.attempts")?;
+    ensure(ordered, "memory.attempts")?;
     let mut descriptors = Vec::new();
     for descriptor in memory.descriptors() {
-        known(descriptor != Descriptor::Unspecified && !descriptors.contains(&descriptor), "memory.descriptors")?;
+        ensure(descriptor != Descriptor::Unspecified && !descriptors.contains(&descriptor), "memory.descriptors")?;
         descriptors.push(descriptor);
     }
-    known(descriptors.len() == memory.descriptors.len(), "memory.descriptors")?;
+    ensure(descriptors.len() == memory.descriptors.len(), "memory.descriptors")?;
     for needed in [Descriptor::Lock, Descriptor::HostSocket, Descriptor::LeasePipe, Descriptor::StandardInput] {
-        known(descriptors.contains(&needed), "memory.descriptors")?;
+        ensure(descriptors.contains(&needed), "memory.descriptors")?;
     }
     Ok(())
 }
 
 fn check_attempt(attempt: &Attempt) -> Result<(), DecodeError> {
-    let of = |report: &proto::log::ResourceReport| report.resource == attempt.resource;
+    let is_own = |report: &proto::log::ResourceReport| report.resource == attempt.resource;
     let known = Told::try_from(attempt.told).is_ok();
-    if attempt.resource.len() != 16 || !known || !attempt.reports.iter().all(of) {
+    if attempt.resource.len() != 16 || !known || !attempt.reports.iter().all(is_own) {
         return Err(DecodeError::Invalid("memory.attempt"));
     }
     Ok(())
@@ -102,7 +102,7 @@ mod tests {
             reports: Vec::new(),
         };
         Memory {
-            form: FORM,
+            form: FORMAT_VERSION,
             pid: 77,
             node: 1,
             storage: 1,
@@ -121,31 +121,31 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_is_read() {
+    fn memory_round_trips() {
         assert_eq!(decode_memory(&encode_memory(&memory())), Ok(memory()));
     }
 
     #[test]
-    fn every_flipped_bit_and_every_cut_is_found() {
-        let whole = encode_memory(&memory());
-        for bit in 0..whole.len() * 8 {
-            let mut damaged = whole.clone();
+    fn bit_flips_and_truncation_are_detected() {
+        let bytes = encode_memory(&memory());
+        for bit in 0..bytes.len() * 8 {
+            let mut damaged = bytes.clone();
             damaged[bit / 8] ^= 1 << (bit % 8);
             assert!(decode_memory(&damaged).is_err(), "bit {bit}");
         }
-        for length in 0..whole.len() {
-            assert!(decode_memory(&whole[..length]).is_err(), "cut to {length}");
+        for length in 0..bytes.len() {
+            assert!(decode_memory(&bytes[..length]).is_err(), "cut to {length}");
         }
     }
 
     #[test]
-    fn another_form_and_what_says_too_little_are_refused() {
+    fn wrong_version_and_incomplete_images_are_rejected() {
         let refused = |change: &dyn Fn(&mut Memory), field: &'static str| {
             let mut memory = memory();
             change(&mut memory);
             assert_eq!(decode_memory(&encode_memory(&memory)), Err(DecodeError::Invalid(field)));
         };
-        refused(&|memory| memory.form = FORM + 1, "memory.form");
+        refused(&|memory| memory.form = FORMAT_VERSION + 1, "memory.form");
         refused(&|memory| memory.release_seed = Bytes::new(), "memory.release_seed");
         refused(&|memory| memory.cluster_instance = Bytes::new(), "memory.cluster_instance");
         refused(&|memory| memory.number = 0, "memory.number");
@@ -163,12 +163,12 @@ mod tests {
 
     proptest! {
         #[test]
-        fn no_bytes_make_it_panic(bytes in proptest::collection::vec(any::<u8>(), 0..200)) {
+        fn arbitrary_bytes_do_not_panic(bytes in proptest::collection::vec(any::<u8>(), 0..200)) {
             let _ = decode_memory(&bytes);
-            let mut marked = MARK.to_vec();
-            marked.extend_from_slice(&crc32fast::hash(&bytes).to_be_bytes());
-            marked.extend_from_slice(&bytes);
-            let _ = decode_memory(&marked);
+            let mut framed = MAGIC.to_vec();
+            framed.extend_from_slice(&crc32fast::hash(&bytes).to_be_bytes());
+            framed.extend_from_slice(&bytes);
+            let _ = decode_memory(&framed);
         }
     }
 }

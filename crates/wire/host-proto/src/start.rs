@@ -84,7 +84,7 @@ mod tests {
     use model::checkpoint::FileImage;
 
     #[test]
-    fn a_start_comes_over_as_it_was() {
+    fn start_round_trips() {
         let start = Start {
             resource: ResourceId(Guid([1; 16])),
             resource_name: "Server".into(),

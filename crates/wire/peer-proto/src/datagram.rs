@@ -13,7 +13,7 @@ use proto::error::{decode_guid, encode_guid};
 use wire::datagram::Message as Wire;
 
 /// First byte of every datagram.
-pub const DATAGRAM_MARK: u8 = b'H';
+pub const DATAGRAM_MAGIC: u8 = b'H';
 
 /// Largest datagram, in bytes: none is ever cut into pieces on its way.
 pub const DATAGRAM_BYTES_MAX: usize = 1_200;
@@ -28,7 +28,7 @@ pub struct Datagram {
     /// Of the node that sends the datagram.
     pub beat: Option<Beat>,
     /// It went over one network only; so does the answer.
-    pub alone: bool,
+    pub single_network: bool,
 }
 
 /// The bytes to be sent. `None` for a `Released`, which only the resource host itself can say, and where there is nothing to say.
@@ -42,16 +42,16 @@ pub fn encode_datagram(datagram: &Datagram) -> Option<Vec<u8>> {
         return None;
     }
     let (cluster_instance, from) = (encode_guid(datagram.cluster_instance), datagram.from.0);
-    let wire = wire::Datagram { cluster_instance, from, message, beat, alone: datagram.alone };
+    let wire = wire::Datagram { cluster_instance, from, message, beat, alone: datagram.single_network };
     let mut bytes = Vec::with_capacity(1 + wire.encoded_len());
-    bytes.push(DATAGRAM_MARK);
+    bytes.push(DATAGRAM_MAGIC);
     wire.encode(&mut bytes).expect("a vector grows as needed");
     Some(bytes)
 }
 
 pub fn decode_datagram(bytes: &[u8]) -> Result<Datagram, DecodeError> {
     let body = match bytes.split_first() {
-        Some((&DATAGRAM_MARK, body)) if bytes.len() <= DATAGRAM_BYTES_MAX => body,
+        Some((&DATAGRAM_MAGIC, body)) if bytes.len() <= DATAGRAM_BYTES_MAX => body,
         _ => return Err(DecodeError::Invalid("datagram")),
     };
     let wire = wire::Datagram::decode(body)?;
@@ -63,16 +63,16 @@ pub fn decode_datagram(bytes: &[u8]) -> Result<Datagram, DecodeError> {
         return Err(DecodeError::Invalid("datagram.beat"));
     }
     let cluster_instance = decode_guid(&wire.cluster_instance, "cluster_instance")?;
-    Ok(Datagram { cluster_instance, from, message, beat, alone: wire.alone })
+    Ok(Datagram { cluster_instance, from, message, beat, single_network: wire.alone })
 }
 
-fn beat_to_wire(Beat { from, to, term, commit, is_answer, sent }: Beat) -> wire::Beat {
-    wire::Beat { from: from.as_u64(), to: to.as_u64(), term, commit, is_answer, sent_ns: sent.0 }
+fn beat_to_wire(Beat { from, to, term, commit, is_response, sent }: Beat) -> wire::Beat {
+    wire::Beat { from: from.as_u64(), to: to.as_u64(), term, commit, is_answer: is_response, sent_ns: sent.0 }
 }
 
-fn beat_from_wire(wire::Beat { from, to, term, commit, is_answer, sent_ns }: wire::Beat) -> Beat {
+fn beat_from_wire(wire::Beat { from, to, term, commit, is_answer: is_response, sent_ns }: wire::Beat) -> Beat {
     let (from, to) = (VoterId::from_u64(from), VoterId::from_u64(to));
-    Beat { from, to, term, commit, is_answer, sent: BootTime(sent_ns) }
+    Beat { from, to, term, commit, is_response, sent: BootTime(sent_ns) }
 }
 
 fn message_to_wire(message: &Message) -> Option<Wire> {
@@ -109,11 +109,11 @@ fn message_from_wire(message: Wire) -> Message {
         }
         Wire::Grant(grant) => Message::Grant(grant_from_wire(grant)),
         Wire::Renewals(wire::Renewals { renewals }) => {
-            let renewal = |said: wire::Renewal| Some((NodeId(said.node), heartbeat_from_wire(said.heartbeat?)));
+            let renewal = |item: wire::Renewal| Some((NodeId(item.node), heartbeat_from_wire(item.heartbeat?)));
             Message::Renewals(renewals.into_iter().filter_map(renewal).collect())
         }
         Wire::Grants(wire::Grants { grants }) => {
-            let grant = |said: wire::GrantOfNode| Some((NodeId(said.node), grant_from_wire(said.grant?)));
+            let grant = |item: wire::GrantOfNode| Some((NodeId(item.node), grant_from_wire(item.grant?)));
             Message::Grants(grants.into_iter().filter_map(grant).collect())
         }
     }
@@ -155,7 +155,7 @@ fn grant_from_wire(grant: wire::Grant) -> Grant {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use membership::message::CARRIED_MOST;
+    use membership::message::RELAY_BATCH_MAX;
     use model::{ReleaseCause, Released};
     use proptest::prelude::*;
 
@@ -164,13 +164,13 @@ mod tests {
         to: VoterId { node: NodeId(u32::MAX), storage: u32::MAX },
         term: u64::MAX,
         commit: u64::MAX,
-        is_answer: true,
+        is_response: true,
         sent: BootTime(u64::MAX),
     };
 
     fn datagram(message: Message) -> Datagram {
         let (cluster_instance, from) = (Guid([9; 16]), NodeId(u32::MAX));
-        Datagram { cluster_instance, from, message: Some(message), beat: Some(BEAT), alone: true }
+        Datagram { cluster_instance, from, message: Some(message), beat: Some(BEAT), single_network: true }
     }
 
     fn every_message() -> [Datagram; 6] {
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn every_message_survives_the_wire_and_is_small() {
+    fn messages_round_trip_and_are_small() {
         for datagram in every_message() {
             let bytes = encode_datagram(&datagram).expect("it is no last word");
             assert!(bytes.len() < 220, "{} bytes", bytes.len());
@@ -201,24 +201,24 @@ mod tests {
     }
 
     #[test]
-    fn a_beat_travels_with_a_message_or_alone_and_only_from_its_own_node() {
+    fn beat_round_trips_alone_and_must_match_the_sender() {
         let [with_both, ..] = every_message();
         let alone = Datagram { message: None, ..with_both.clone() };
         let bytes = encode_datagram(&alone).expect("a beat is something to say");
         assert_eq!(decode_datagram(&bytes), Ok(alone));
         assert_eq!(encode_datagram(&Datagram { message: None, beat: None, ..with_both.clone() }), None);
-        let of_another = Datagram { from: NodeId(1), ..with_both };
-        let bytes = encode_datagram(&of_another).expect("there is something to say");
+        let from_other_node = Datagram { from: NodeId(1), ..with_both };
+        let bytes = encode_datagram(&from_other_node).expect("there is something to say");
         assert_eq!(decode_datagram(&bytes), Err(DecodeError::Invalid("datagram.beat")));
     }
 
     #[test]
-    fn as_many_as_are_carried_fit() {
+    fn largest_relayed_batch_fits_in_a_datagram() {
         let [.., renewals, grants] = every_message();
         for mut datagram in [renewals, grants] {
             match datagram.message.as_mut().expect("it has one") {
-                Message::Renewals(renewals) => *renewals = vec![renewals[0]; CARRIED_MOST],
-                Message::Grants(grants) => *grants = vec![grants[0]; CARRIED_MOST],
+                Message::Renewals(renewals) => *renewals = vec![renewals[0]; RELAY_BATCH_MAX],
+                Message::Grants(grants) => *grants = vec![grants[0]; RELAY_BATCH_MAX],
                 _ => panic!("they are the last two"),
             }
             let bytes = encode_datagram(&datagram).expect("it is no last word");
@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn a_last_word_is_said_by_no_node() {
+    fn released_is_never_encoded() {
         let released = Released {
             node: NodeId(2),
             incarnation: Incarnation(3),
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn a_datagram_that_is_too_long_is_refused() {
+    fn oversized_datagram_is_rejected() {
         let mut bytes = encode_datagram(&every_message()[0]).expect("it is no last word");
         // A field that no version knows is skipped.
         let filler = DATAGRAM_BYTES_MAX - bytes.len() - 3;
@@ -250,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn cut_and_foreign_bytes_are_refused() {
+    fn truncated_and_foreign_bytes_are_rejected() {
         for datagram in every_message() {
             let bytes = encode_datagram(&datagram).expect("it is no last word");
             for length in 0..bytes.len() {
@@ -262,10 +262,10 @@ mod tests {
 
     proptest! {
         #[test]
-        fn any_bytes_are_decoded_without_panic(mut bytes in proptest::collection::vec(any::<u8>(), 0..300)) {
+        fn arbitrary_bytes_do_not_panic(mut bytes in proptest::collection::vec(any::<u8>(), 0..300)) {
             let _ = decode_datagram(&bytes);
             if let Some(first) = bytes.first_mut() {
-                *first = DATAGRAM_MARK;
+                *first = DATAGRAM_MAGIC;
             }
             let _ = decode_datagram(&bytes);
         }

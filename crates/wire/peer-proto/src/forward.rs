@@ -41,7 +41,7 @@ mod tests {
     use model::{NodeId, Win32Code};
 
     #[test]
-    fn every_answer_survives_the_wire() {
+    fn replies_round_trip() {
         let leader = VoterId { node: NodeId(2), storage: 1 };
         let refusal = Refusal::new(Win32Code::ERROR_ACCESS_DENIED, "no");
         let answered = [Ok(Reply::Pending), Err(refusal)].map(Forwarded::Answered);

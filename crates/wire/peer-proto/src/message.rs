@@ -143,14 +143,14 @@ mod tests {
     }
 
     #[test]
-    fn a_message_survives_the_wire() {
+    fn message_round_trips() {
         let (wire, data) = message_to_wire(sample());
         assert_eq!(data, None);
         assert_eq!(message_from_wire(through_bytes(wire), None), Ok(sample()));
     }
 
     #[test]
-    fn a_snapshot_travels_beside_its_message() {
+    fn snapshot_data_is_separate_from_its_message() {
         let voter = |node| VoterId { node: NodeId(node), storage: 1 };
         let voters = Voters { voters: vec![voter(1), voter(2)], learners: vec![voter(3)], outgoing: vec![voter(4)] };
         let snapshot = Snapshot { index: 9, term: 3, voters, data: Bytes::from_static(b"state") };
@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_kind_of_entry_is_an_error() {
+    fn unknown_entry_kind_is_rejected() {
         let (mut wire, _) = message_to_wire(sample());
         wire.entries[0].kind = 7;
         assert_eq!(message_from_wire(wire, None), Err(DecodeError::Missing("entry.kind")));

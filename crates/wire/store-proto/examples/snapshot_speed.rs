@@ -12,8 +12,8 @@ fn main() {
     let state = large_state();
     let (bytes, write_ms) = timed(|| encode_snapshot(&state.to_image()));
     let (image, read_ms) = timed(|| decode_snapshot(&bytes).expect("a snapshot just written is whole"));
-    let (back, derive_ms) = timed(|| State::from_image(image).expect("an image of a state is whole"));
-    assert!(back == state);
+    let (restored, derive_ms) = timed(|| State::from_image(image).expect("an image of a state is whole"));
+    assert!(restored == state);
     let megabytes = bytes.len() / 1_000_000;
     println!(
         "1,000,000 values of 64 bytes, {megabytes} MB: written in {write_ms} ms, read in {read_ms} ms, derived in {derive_ms} ms"
@@ -21,9 +21,9 @@ fn main() {
 }
 
 fn timed<T>(work: impl FnOnce() -> T) -> (T, u128) {
-    let begun = Instant::now();
+    let started_at = Instant::now();
     let result = work();
-    (result, begun.elapsed().as_millis())
+    (result, started_at.elapsed().as_millis())
 }
 
 /// 64 MB of 64-byte values in keys of 1,000.
@@ -38,7 +38,7 @@ fn large_state() -> State {
             wall: WallTime(index),
             zone_offset_s: 0,
             request: None,
-            asked_ms_ago: 0,
+            request_age_ms: 0,
             reason: None,
             requester: None,
             command: Command::Registry(command).into(),

@@ -10,16 +10,16 @@ mod cluster_start;
 mod comparison;
 mod group_dependencies;
 mod history;
+mod message;
 mod moves;
 mod runtime;
-mod sentence;
 #[cfg(test)]
 mod tests;
 
 use crate::generated::quorate::snapshot::v1 as wire;
 use bytes::Bytes;
 use cluster_state::StateImage;
-use cluster_state::answers::Remembered;
+use cluster_state::dedup::RecentOutcomes;
 use cluster_state::runtime::{EarlierLease, LeaseLengths, Runtime};
 pub use comparison::digest;
 use model::hive::{HiveBuilder, Key};
@@ -33,7 +33,7 @@ use std::sync::Arc;
 use wire::record::Record;
 
 /// The form that this version writes and reads.
-const FORM: u32 = 1;
+const FORMAT_VERSION: u32 = 1;
 
 /// Values of one record: a key of a million values must not become one record.
 const VALUES_PER_RECORD: usize = 256;
@@ -65,12 +65,12 @@ pub fn write_snapshot(image: &StateImage, mut sink: impl FnMut(&[u8])) {
 fn write_records(image: &StateImage, sink: impl FnMut(&Record, &[u8])) {
     let mut writer = Writer { sink, records: 0, buffer: Vec::new() };
     writer.write(Record::Header(wire::Header {
-        form: FORM,
+        form: FORMAT_VERSION,
         index: image.index,
         time_ms: image.time.0,
         wall_ms: image.wall.0,
         next_event: image.next_event,
-        lease_present_ms: image.runtime.lease.present_ms,
+        lease_present_ms: image.runtime.lease.current_ms,
         lease_earlier: image
             .runtime
             .lease
@@ -82,7 +82,7 @@ fn write_records(image: &StateImage, sink: impl FnMut(&Record, &[u8])) {
         zone_offset_s: image.runtime.local.zone_offset_s,
         startup: Some(cluster_start::startup_to_wire(image.runtime.startup)),
         next_hour_ms: image.runtime.next_hour.map(|at| at.0),
-        answers_forgotten_until_ms: image.remembered.forgotten_until.0,
+        answers_forgotten_until_ms: image.recent_outcomes.forgotten_until.0,
         comparison: image.runtime.comparison.as_ref().map(comparison::to_wire),
         migrations: image.runtime.migrations.iter().map(moves::migration_to_wire).collect(),
     }));
@@ -106,12 +106,12 @@ fn write_records(image: &StateImage, sink: impl FnMut(&Record, &[u8])) {
     for event in &image.events {
         writer.write(Record::Event(history::event_to_wire(event)));
     }
-    for request in &image.answered {
-        if let Some(answer) = image.answers.get(request) {
+    for request in &image.reply_order {
+        if let Some(answer) = image.replies.get(request) {
             writer.write(Record::Answer(history::answer_to_wire(*request, answer)));
         }
     }
-    for period in &image.remembered.periods {
+    for period in &image.recent_outcomes.periods {
         history::outcomes_to_wire(period, |outcomes| writer.write(Record::Outcomes(outcomes)));
     }
     for change in &image.changes {
@@ -188,13 +188,13 @@ impl SnapshotReader {
     /// Takes the next bytes. After an error the reader is of no more use.
     pub fn push(&mut self, bytes: &[u8]) -> Result<(), DecodeError> {
         if self.partial.is_empty() {
-            let used = self.take_records(bytes)?;
+            let used = self.read_records(bytes)?;
             self.partial.extend_from_slice(&bytes[used..]);
             return Ok(());
         }
         let mut joined = std::mem::take(&mut self.partial);
         joined.extend_from_slice(bytes);
-        let used = self.take_records(&joined)?;
+        let used = self.read_records(&joined)?;
         joined.drain(..used);
         self.partial = joined;
         Ok(())
@@ -211,7 +211,7 @@ impl SnapshotReader {
         let header = required(self.header, "header")?;
         let mut runtime = self.runtime;
         runtime.lease = LeaseLengths {
-            present_ms: header.lease_present_ms,
+            current_ms: header.lease_present_ms,
             earlier: header
                 .lease_earlier
                 .map(|earlier| EarlierLease { length_ms: earlier.length_ms, until: ClusterTime(earlier.until_ms) }),
@@ -233,9 +233,9 @@ impl SnapshotReader {
             events: self.history.events.into_iter().collect(),
             next_event: header.next_event,
             changes: self.history.changes.into_iter().collect(),
-            answers: self.history.answers.into_iter().collect(),
-            answered: self.history.answered.into_iter().collect(),
-            remembered: Remembered {
+            replies: self.history.answers.into_iter().collect(),
+            reply_order: self.history.answered.into_iter().collect(),
+            recent_outcomes: RecentOutcomes {
                 periods: self.history.periods.into_iter().collect(),
                 forgotten_until: ClusterTime(header.answers_forgotten_until_ms),
             },
@@ -243,20 +243,20 @@ impl SnapshotReader {
     }
 
     /// Takes every whole record at the start of `bytes`; answers how many bytes they were.
-    fn take_records(&mut self, bytes: &[u8]) -> Result<usize, DecodeError> {
+    fn read_records(&mut self, bytes: &[u8]) -> Result<usize, DecodeError> {
         let mut rest = bytes;
         while let Some((length, after)) = read_length(rest)? {
             if after.len() < length {
                 break;
             }
             let record = wire::Record::decode(&after[..length])?;
-            self.take(required(record.record, "record")?)?;
+            self.add_record(required(record.record, "record")?)?;
             rest = &after[length..];
         }
         Ok(bytes.len() - rest.len())
     }
 
-    fn take(&mut self, record: Record) -> Result<(), DecodeError> {
+    fn add_record(&mut self, record: Record) -> Result<(), DecodeError> {
         if self.ended {
             return Err(DecodeError::Invalid("a record after the end of the snapshot"));
         }
@@ -264,39 +264,41 @@ impl SnapshotReader {
             return Err(DecodeError::Invalid("the snapshot begins with one header"));
         }
         match record {
-            Record::Header(header) if header.form != FORM => return Err(DecodeError::Invalid("form of the snapshot")),
+            Record::Header(header) if header.form != FORMAT_VERSION => {
+                return Err(DecodeError::Invalid("form of the snapshot"));
+            }
             Record::Header(header) => self.header = Some(header),
-            Record::Key(key) => self.take_key(key)?,
+            Record::Key(key) => self.add_key(key)?,
             Record::Values(values) => {
                 let hive = self.hive.as_mut().ok_or(DecodeError::Invalid("values before the root key"))?;
                 for value in values.values {
                     let data = value_from_wire(required(value.value, "values.value")?)?;
-                    hive.value(&value.name, data).map_err(damaged)?;
+                    hive.value(&value.name, data).map_err(invalid_hive)?;
                 }
             }
             Record::Node(node) => {
                 let (id, node) = runtime::node_from_wire(node)?;
-                once(self.runtime.nodes.insert(id, Arc::new(node)), "node")?;
+                reject_duplicate(self.runtime.nodes.insert(id, Arc::new(node)), "node")?;
             }
             Record::Group(group) => {
                 let (id, group) = runtime::group_from_wire(group)?;
-                once(self.runtime.groups.insert(id, Arc::new(group)), "group")?;
+                reject_duplicate(self.runtime.groups.insert(id, Arc::new(group)), "group")?;
             }
             Record::Resource(resource) => {
                 let (id, resource) = runtime::resource_from_wire(resource)?;
-                once(self.runtime.resources.insert(id, Arc::new(resource)), "resource")?;
+                reject_duplicate(self.runtime.resources.insert(id, Arc::new(resource)), "resource")?;
             }
             Record::GroupSet(set) => {
                 let (id, set) = group_dependencies::group_set_from_wire(set)?;
-                once(self.runtime.group_sets.insert(id, set), "group_set")?;
+                reject_duplicate(self.runtime.group_sets.insert(id, set), "group_set")?;
             }
             Record::Event(event) => self.history.events.push(history::event_from_wire(event)?),
             Record::Answer(answer) => {
                 let (request, answer) = history::answer_from_wire(answer)?;
                 self.history.answered.push(request);
-                once(self.history.answers.insert(request, answer), "answer")?;
+                reject_duplicate(self.history.answers.insert(request, answer), "answer")?;
             }
-            Record::Outcomes(outcomes) => self.history.take_outcomes(outcomes)?,
+            Record::Outcomes(outcomes) => self.history.add_outcomes(outcomes)?,
             Record::Change(change) => self.history.changes.push(Arc::new(change_from_wire(change)?)),
             Record::End(end) if end.records != self.records => return Err(DecodeError::Invalid("number of records")),
             Record::End(_) => self.ended = true,
@@ -305,10 +307,10 @@ impl SnapshotReader {
         Ok(())
     }
 
-    fn take_key(&mut self, key: hive::Key) -> Result<(), DecodeError> {
+    fn add_key(&mut self, key: hive::Key) -> Result<(), DecodeError> {
         let last_write = WallTime(key.last_write_ms);
         match &mut self.hive {
-            Some(hive) => hive.key(&key.path, last_write, key.security).map_err(damaged),
+            Some(hive) => hive.key(&key.path, last_write, key.security).map_err(invalid_hive),
             None if key.path.is_empty() => {
                 self.hive = Some(HiveBuilder::new(last_write, key.security));
                 Ok(())
@@ -318,14 +320,14 @@ impl SnapshotReader {
     }
 }
 
-fn once<T>(replaced: Option<T>, what: &'static str) -> Result<(), DecodeError> {
+fn reject_duplicate<T>(replaced: Option<T>, what: &'static str) -> Result<(), DecodeError> {
     match replaced {
         None => Ok(()),
         Some(_) => Err(DecodeError::Invalid(what)),
     }
 }
 
-fn damaged(_: Refused) -> DecodeError {
+fn invalid_hive(_: Refused) -> DecodeError {
     DecodeError::Invalid("keys and values")
 }
 

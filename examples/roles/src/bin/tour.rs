@@ -21,12 +21,12 @@ fn main() -> Result<()> {
             return Err(Error::from_thread());
         }
         inspect(cluster)?;
-        let group = make_group(cluster)?;
+        let group = create_group(cluster)?;
         bring_online_and_move(cluster, group)?;
         change_database(group)?;
         WIN32_ERROR(BackupClusterDatabase(cluster, &arguments[1])).ok()?;
         println!("backed up");
-        watch_for_a_node(cluster)?;
+        wait_for_node_down(cluster)?;
         pending_or_done(DestroyClusterGroup(group))?;
         CloseClusterGroup(group)?;
         CloseCluster(cluster).ok()
@@ -60,7 +60,7 @@ unsafe fn inspect(cluster: HCLUSTER) -> Result<()> {
 }
 
 /// `Tour Server` needs `Tour Store`.
-unsafe fn make_group(cluster: HCLUSTER) -> Result<HGROUP> {
+unsafe fn create_group(cluster: HCLUSTER) -> Result<HGROUP> {
     unsafe {
         let group = CreateClusterGroup(cluster, w!("Tour"));
         if group == HGROUP::default() {
@@ -72,7 +72,7 @@ unsafe fn make_group(cluster: HCLUSTER) -> Result<HGROUP> {
             if resource == HRESOURCE::default() {
                 return Err(Error::from_thread());
             }
-            let list = one_text("CommandLine", "sleep 1000");
+            let list = string_property_list("CommandLine", "sleep 1000");
             let (set, bytes) = (CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES.0 as u32, list.len() as u32);
             let code = ClusterResourceControl(resource, None, set, Some(list.as_ptr().cast()), bytes, None, 0, None);
             WIN32_ERROR(code).ok()?;
@@ -87,7 +87,7 @@ unsafe fn make_group(cluster: HCLUSTER) -> Result<HGROUP> {
 }
 
 /// A property list with one text.
-fn one_text(name: &str, value: &str) -> Vec<u8> {
+fn string_property_list(name: &str, value: &str) -> Vec<u8> {
     let mut list = 1_u32.to_le_bytes().to_vec();
     for (syntax, text) in [(0x0004_0003_u32, name), (0x0001_0003, value)] {
         let text: Vec<u8> = text.encode_utf16().chain([0]).flat_map(u16::to_le_bytes).collect();
@@ -164,7 +164,7 @@ unsafe fn batch(key: HKEY, expected: &[u8; 4], version: &[u8; 4]) -> (i32, i32) 
     }
 }
 
-unsafe fn watch_for_a_node(cluster: HCLUSTER) -> Result<()> {
+unsafe fn wait_for_node_down(cluster: HCLUSTER) -> Result<()> {
     unsafe {
         let port = CreateClusterNotifyPort(HCHANGE(-1), cluster, CLUSTER_CHANGE_NODE_STATE.0 as u32, 7);
         if port == HCHANGE::default() {

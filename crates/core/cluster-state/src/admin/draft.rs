@@ -5,13 +5,13 @@
 //! copied. Most requests change one value. So the first change of a value is only checked and waits for the commit, which
 //! makes it in place; a second one, or a look at the draft's hive, makes it in the clone.
 
-use crate::announce::{
+use crate::apply::Apply;
+use crate::command::PropertyScope;
+use crate::config::{GroupSetConfig, TakesEffect, effect_timing};
+use crate::notifications::{
     cluster_flag, group_flag, group_set_flag, interface_flag, network_flag, node_flag, registry_flag, resource_flag,
     type_flag,
 };
-use crate::apply::Apply;
-use crate::command::PropertyScope;
-use crate::config::{Acts, GroupSetConfig, acts};
 use crate::outcome::Level;
 use crate::state::State;
 use api::keys::Object;
@@ -25,18 +25,18 @@ use std::sync::Arc;
 pub(crate) struct Draft {
     hive: Hive,
     /// The one change so far, which the clone does not have yet.
-    waiting: Option<ValueChange>,
+    deferred: Option<ValueChange>,
     now: WallTime,
     /// Objects to be derived again.
     touched: BTreeSet<Object>,
     registry: Vec<RegistryChange>,
-    properties: Properties,
+    properties: ChangesByObject,
 }
 
 /// What was changed of which object.
-type Properties = BTreeMap<(Object, PropertyScope), Changed>;
+type ChangesByObject = BTreeMap<(Object, PropertyScope), PropertyChanges>;
 
-type Changed = Vec<ChangedProperty>;
+type PropertyChanges = Vec<ChangedProperty>;
 
 /// `None`: its default, or nothing where it has none.
 pub(crate) struct ChangedProperty {
@@ -51,7 +51,7 @@ struct Replaced(Option<Value>);
 /// A value of a key that is there; `None` removes one that is there.
 struct ValueChange {
     /// Whose own key it is, when the typed object follows it.
-    of: Option<Object>,
+    owner: Option<Object>,
     path: String,
     name: String,
     value: Option<Value>,
@@ -59,10 +59,10 @@ struct ValueChange {
 
 /// Whether a value that is set to what it is already has changed.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Again {
+enum IfUnchanged {
     /// It was written: its key has a new time, and watchers are told.
-    Changes,
-    ChangesNothing,
+    Write,
+    Skip,
 }
 
 /// What watchers of the registry are told.
@@ -76,7 +76,7 @@ impl Draft {
     pub(crate) fn new(state: &State) -> Draft {
         Draft {
             hive: state.hive.clone(),
-            waiting: None,
+            deferred: None,
             now: state.wall,
             touched: BTreeSet::new(),
             registry: Vec::new(),
@@ -86,7 +86,7 @@ impl Draft {
 
     /// The hive with the changes so far.
     pub(crate) fn hive(&mut self) -> &Hive {
-        self.make_waiting();
+        self.flush_deferred();
         &self.hive
     }
 
@@ -115,7 +115,7 @@ impl Draft {
     /// Sets a value of an object's own key, or removes it.
     pub(crate) fn change(&mut self, object: &Object, name: &str, value: Option<Value>) -> Result<(), Refused> {
         self.touched.insert(object.clone());
-        self.change_value_of(Some(object), object.path(), name, value, Again::Changes).map(drop)
+        self.stage_value(Some(object), object.path(), name, value, IfUnchanged::Write).map(drop)
     }
 
     /// Sets or removes a property, which is also told as such.
@@ -126,44 +126,44 @@ impl Draft {
         name: &str,
         value: Option<Value>,
     ) -> Result<(), Refused> {
-        self.change_property_at(object, scope, name, value, Again::Changes).map(drop)
+        self.stage_property(object, scope, name, value, IfUnchanged::Write).map(drop)
     }
 
     /// As [`Draft::change_property`], but nothing happens when the property is so already. Answers whether it was not.
-    pub(crate) fn change_property_to(
+    pub(crate) fn change_property_if_different(
         &mut self,
         object: &Object,
         scope: PropertyScope,
         name: &str,
         value: Option<Value>,
     ) -> Result<bool, Refused> {
-        self.change_property_at(object, scope, name, value, Again::ChangesNothing)
+        self.stage_property(object, scope, name, value, IfUnchanged::Skip)
     }
 
-    fn change_property_at(
+    fn stage_property(
         &mut self,
         object: &Object,
         scope: PropertyScope,
         name: &str,
         value: Option<Value>,
-        again: Again,
+        if_unchanged: IfUnchanged,
     ) -> Result<bool, Refused> {
         let path = object.properties_path(scope);
         let replaced = match scope {
             PropertyScope::Common => {
-                let replaced = self.change_value_of(Some(object), path, name, value.clone(), again)?;
-                if replaced.is_none() && again == Again::ChangesNothing {
+                let replaced = self.stage_value(Some(object), path, name, value.clone(), if_unchanged)?;
+                if replaced.is_none() && if_unchanged == IfUnchanged::Skip {
                     return Ok(false);
                 }
                 self.touched.insert(object.clone());
                 replaced
             }
             PropertyScope::Private => {
-                if again == Again::ChangesNothing && self.hive().value(&path, name) == value.as_ref() {
+                if if_unchanged == IfUnchanged::Skip && self.hive().value(&path, name) == value.as_ref() {
                     return Ok(false);
                 }
                 self.create_key(&path)?;
-                self.change_value_of(None, path, name, value.clone(), again)?
+                self.stage_value(None, path, name, value.clone(), if_unchanged)?
             }
         };
         if matches!((object, scope), (Object::Network(_), PropertyScope::Common)) {
@@ -176,7 +176,7 @@ impl Draft {
     }
 
     /// Another property that follows; told when it changes.
-    pub(super) fn couple(&mut self, object: &Object, name: &str, value: Option<Value>) -> Result<(), Refused> {
+    pub(super) fn set_coupled(&mut self, object: &Object, name: &str, value: Option<Value>) -> Result<(), Refused> {
         let before = self.hive().value(&object.path(), name).cloned();
         if before != value {
             self.change_value(&object.path(), name, value.clone())?;
@@ -192,77 +192,77 @@ impl Draft {
     }
 
     pub(crate) fn create_key(&mut self, path: &str) -> Result<(), Refused> {
-        self.make_waiting();
+        self.flush_deferred();
         if self.hive.create_key(path, self.now)? {
-            self.tell(registry_flag::NAME, path, "");
+            self.queue_notification(registry_flag::NAME, path, "");
         }
         Ok(())
     }
 
     pub(crate) fn delete_key(&mut self, path: &str, tree: bool) -> Result<(), Refused> {
-        self.make_waiting();
+        self.flush_deferred();
         self.hive.delete_key(path, tree, self.now)?;
-        self.tell(registry_flag::NAME, path, "");
+        self.queue_notification(registry_flag::NAME, path, "");
         Ok(())
     }
 
     pub(crate) fn change_value(&mut self, path: &str, name: &str, value: Option<Value>) -> Result<(), Refused> {
-        self.change_value_of(None, path.into(), name, value, Again::Changes).map(drop)
+        self.stage_value(None, path.into(), name, value, IfUnchanged::Write).map(drop)
     }
 
     /// `None`: it is no change.
-    fn change_value_of(
+    fn stage_value(
         &mut self,
-        of: Option<&Object>,
+        owner: Option<&Object>,
         path: String,
         name: &str,
         value: Option<Value>,
-        again: Again,
+        if_unchanged: IfUnchanged,
     ) -> Result<Option<Replaced>, Refused> {
-        let first = self.registry.is_empty() && self.waiting.is_none();
-        self.make_waiting();
+        let first = self.registry.is_empty() && self.deferred.is_none();
+        self.flush_deferred();
         let replaced = self.hive.check_change_value(&path, name, value.as_ref())?;
-        if replaced == value.as_ref() && (value.is_none() || again == Again::ChangesNothing) {
+        if replaced == value.as_ref() && (value.is_none() || if_unchanged == IfUnchanged::Skip) {
             return Ok(None);
         }
         let replaced = Replaced(replaced.cloned());
-        self.waiting = Some(ValueChange { of: of.cloned(), path, name: name.into(), value });
+        self.deferred = Some(ValueChange { owner: owner.cloned(), path, name: name.into(), value });
         if !first {
-            self.make_waiting();
+            self.flush_deferred();
         }
         Ok(Some(replaced))
     }
 
     pub(crate) fn set_security(&mut self, path: &str, descriptor: Option<Bytes>) -> Result<(), Refused> {
-        self.make_waiting();
+        self.flush_deferred();
         self.hive.set_security(path, descriptor, self.now)?;
-        self.tell(registry_flag::ATTRIBUTES, path, "");
+        self.queue_notification(registry_flag::ATTRIBUTES, path, "");
         Ok(())
     }
 
-    fn make_waiting(&mut self) {
-        if let Some(change) = self.waiting.take() {
-            change.make(&mut self.hive, self.now);
-            self.registry.push(change.notice());
+    fn flush_deferred(&mut self) {
+        if let Some(change) = self.deferred.take() {
+            change.apply_to(&mut self.hive, self.now);
+            self.registry.push(change.into_notification());
         }
     }
 
-    fn tell(&mut self, flag: u64, path: &str, value_name: &str) {
+    fn queue_notification(&mut self, flag: u64, path: &str, value_name: &str) {
         self.registry.push(RegistryChange { flag, path: path.into(), value_name: value_name.into() });
     }
 }
 
 impl ValueChange {
     /// Makes the change that was checked.
-    fn make(&self, hive: &mut Hive, now: WallTime) {
-        let made = match self.value.clone() {
+    fn apply_to(&self, hive: &mut Hive, now: WallTime) {
+        let result = match self.value.clone() {
             Some(value) => hive.set_value(&self.path, &self.name, value, now),
             None => hive.delete_value(&self.path, &self.name, now),
         };
-        made.unwrap_or_else(|refusal| panic!("the hive refused a change that was checked: {refusal}"));
+        result.unwrap_or_else(|refusal| panic!("the hive refused a change that was checked: {refusal}"));
     }
 
-    fn notice(self) -> RegistryChange {
+    fn into_notification(self) -> RegistryChange {
         RegistryChange { flag: registry_flag::VALUE, path: self.path, value_name: self.name }
     }
 }
@@ -272,27 +272,27 @@ impl Apply<'_> {
     pub(crate) fn commit_and_record(&mut self, draft: Draft) {
         for ((object, scope), changed) in self.commit(draft) {
             let subject = self.state.subject(&object);
-            let text = self.state.properties_sentence(&object, scope, &changed);
+            let text = self.state.describe_property_changes(&object, scope, &changed);
             self.record(Level::Information, subject, "", text, Vec::new());
         }
     }
 
     /// Makes a draft the hive, derives what it touched, and tells the watchers of the registry and of properties. Answers
     /// the properties that it changed.
-    pub(crate) fn commit(&mut self, draft: Draft) -> Properties {
-        let Draft { hive, waiting, now, touched, mut registry, properties } = draft;
+    pub(crate) fn commit(&mut self, draft: Draft) -> ChangesByObject {
+        let Draft { hive, deferred, now, touched, mut registry, properties } = draft;
         let ignored = self.state.config.cluster.ignore_persistent_state_on_startup;
-        match waiting {
+        match deferred {
             None => {
                 self.state.hive = hive;
-                self.follow(&touched, None);
+                self.rederive(&touched, None);
             }
             Some(change) => {
                 // What is not shared is changed in place.
                 drop(hive);
-                change.make(&mut self.state.hive, now);
-                self.follow(&touched, Some(&change));
-                registry.push(change.notice());
+                change.apply_to(&mut self.state.hive, now);
+                self.rederive(&touched, Some(&change));
+                registry.push(change.into_notification());
             }
         }
         for change in registry {
@@ -301,7 +301,7 @@ impl Apply<'_> {
         for ((object, scope), changes) in &properties {
             self.announce_properties(object, *scope, changes);
         }
-        self.follow_lease_lengths();
+        self.update_lease_lengths();
         if self.state.config.cluster.ignore_persistent_state_on_startup != ignored {
             self.startup_settings_changed();
         }
@@ -309,10 +309,10 @@ impl Apply<'_> {
     }
 
     /// Derives the typed objects from the hive after a change, and marks what depends on them. `only`: nothing but this value has changed.
-    fn follow(&mut self, touched: &BTreeSet<Object>, only: Option<&ValueChange>) {
-        let only = only.and_then(|change| Some((change.of.as_ref()?, change)));
-        let acts = only.map_or(Acts::Now, |(object, change)| acts(object, &change.name));
-        if let (Acts::Later, Some((object, change))) = (acts, only) {
+    fn rederive(&mut self, touched: &BTreeSet<Object>, only: Option<&ValueChange>) {
+        let only = only.and_then(|change| Some((change.owner.as_ref()?, change)));
+        let timing = only.map_or(TakesEffect::Now, |(object, change)| effect_timing(object, &change.name));
+        if let (TakesEffect::Later, Some((object, change))) = (timing, only) {
             return self.derive(object, Some(change));
         }
         let dependency_timeout_s = self.state.config.cluster.group_dependency_timeout_s;
@@ -323,13 +323,14 @@ impl Apply<'_> {
         let sets: Vec<Arc<GroupSetConfig>> = sets.collect();
         self.obstacles_changed = true;
         let before = self.placement_before(touched);
-        self.state.config.release_link_names(touched);
+        self.state.config.release_interface_names(touched);
         for object in touched {
-            self.derive(object, only.filter(|(of, _)| *of == object).map(|(_, change)| change));
+            self.derive(object, only.filter(|(owner, _)| *owner == object).map(|(_, change)| change));
         }
         self.placement_changed(touched, before);
-        match (acts, only) {
-            (Acts::UnderWay, Some((Object::Group(group), _))) if !self.concerns_what_is_under_way(*group) => {}
+        match (timing, only) {
+            (TakesEffect::IfInProgress, Some((Object::Group(group), _)))
+                if !self.needs_reconcile_after_setting_change(*group) => {}
             _ => self.mark_dirty(touched),
         }
         for old in sets.iter().filter(|old| self.state.config.group_sets.contains_key(&old.id)).collect::<Vec<_>>() {
@@ -346,7 +347,7 @@ impl Apply<'_> {
             Some(ValueChange { name, value, .. }) => config.derive_value(hive, object, name, value.as_ref()),
             None => config.derive(hive, object),
         };
-        derived.unwrap_or_else(|damage| panic!("a checked command broke the configuration: {damage}"));
+        derived.unwrap_or_else(|error| panic!("a checked command broke the configuration: {error}"));
     }
 
     fn mark_dirty(&mut self, touched: &BTreeSet<Object>) {
@@ -358,8 +359,8 @@ impl Apply<'_> {
                 Object::Resource(id) => self.dirty.extend(self.state.config.resource_groups.get(id)),
                 Object::ResourceType(name) => {
                     let resources = self.state.config.resources.values();
-                    let of_type = resources.filter(|resource| fold::equals(&resource.type_name, name));
-                    self.dirty.extend(of_type.map(|resource| resource.group));
+                    let instances = resources.filter(|resource| fold::equals(&resource.type_name, name));
+                    self.dirty.extend(instances.map(|resource| resource.group));
                 }
                 _ => {}
             }

@@ -6,41 +6,17 @@
 //!
 //! Start reading at [`draft`], then at the file of the object concerned.
 
-mod affinity;
-mod availability_set;
-mod batch;
-mod built_in_types;
-mod change_group;
-mod cluster;
-mod deleted_names;
-mod dependency;
-mod destroy;
+pub(crate) mod cluster;
+pub(crate) mod database;
 pub(crate) mod draft;
-mod fault_domain;
-pub(crate) mod force_quorum;
-mod form;
-mod group;
-mod group_delete;
-mod group_dependencies;
-mod group_set;
-mod health;
-mod names;
+pub(crate) mod groups;
 mod network;
 mod network_report;
-mod node;
-mod node_address;
-mod owner_places;
-mod owners;
-mod properties;
-mod property_words;
-mod registry;
-mod remote_set;
-mod resource;
-mod resource_type;
+pub(crate) mod placement;
+pub(crate) mod resources;
+mod runtime_writes;
 mod transaction;
-mod upgrade;
+mod unique_names;
 mod vault;
-pub(crate) mod witness;
-mod write;
 
 pub(crate) use draft::Draft;

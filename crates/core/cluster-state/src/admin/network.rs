@@ -4,20 +4,20 @@
 use super::Draft;
 use crate::apply::Apply;
 use crate::command::{NetworkCommand, PropertyScope};
-use crate::config::{INTERNAL, NetworkConfig, ResourceConfig};
-use crate::next_command::about_network;
+use crate::config::{NetworkConfig, ROLE_INTERNAL, ResourceConfig};
+use crate::next_command::network_command;
 use crate::outcome::Reply;
 use crate::state::State;
 use api::keys::{self, Object};
 use core::net::IpAddr;
 use model::ObjectKind;
 use model::property;
-use model::{NetworkId, NodeId, Refused, ResourceId, Subnet, Value, Win32Code, fold, name, say};
+use model::{NetworkId, NodeId, Refused, ResourceId, Subnet, Value, Win32Code, fold, message, name};
 use resource_types::ADDRESS_TYPES;
 use std::collections::BTreeSet;
 
 /// CLUSTER_NETWORK_ROLE.
-const CLIENT: u32 = 2;
+const ROLE_CLIENT: u32 = 2;
 
 /// The properties that place an address resource in a network.
 const NETWORK_PROPERTY: &str = "Network";
@@ -67,7 +67,7 @@ impl State {
     /// Resources whose Network is this name.
     fn resources_naming(&self, name: &str) -> Vec<ResourceId> {
         let named = |resource: &&ResourceId| {
-            let network = self.own_text(**resource, NETWORK_PROPERTY);
+            let network = self.own_private_text(**resource, NETWORK_PROPERTY);
             network.is_some_and(|network| fold::equals(network, name))
         };
         self.config
@@ -83,10 +83,10 @@ impl State {
     /// What is served to clients, or may be: these addresses belong to no node.
     pub fn client_addresses(&self) -> BTreeSet<IpAddr> {
         let resources = self.config.resources.values().filter(|resource| is_address(resource));
-        resources.filter_map(|resource| self.own_text(resource.id, ADDRESS_PROPERTY)?.parse().ok()).collect()
+        resources.filter_map(|resource| self.own_private_text(resource.id, ADDRESS_PROPERTY)?.parse().ok()).collect()
     }
 
-    fn own_text(&self, resource: ResourceId, name: &str) -> Option<&str> {
+    fn own_private_text(&self, resource: ResourceId, name: &str) -> Option<&str> {
         match self.hive.value(&Object::Resource(resource).parameters_path(), name) {
             Some(Value::Sz(text)) => Some(text),
             _ => None,
@@ -94,21 +94,21 @@ impl State {
     }
 
     /// A resource that stands in the network.
-    fn dependent_on(&self, network: &NetworkConfig) -> Option<&ResourceConfig> {
+    fn first_resource_in(&self, network: &NetworkConfig) -> Option<&ResourceConfig> {
         let subnets = self.subnets_of(network.id);
         let resources = self.config.resources.values().map(|resource| &**resource);
         resources
             .filter(|resource| is_address(resource))
-            .find(|resource| self.stands_in(resource.id, network.id, &subnets))
+            .find(|resource| self.is_in_network(resource.id, network.id, &subnets))
     }
 
     /// It names the network, or names none and has an address in one of its subnets.
-    fn stands_in(&self, resource: ResourceId, network: NetworkId, subnets: &[Subnet]) -> bool {
-        match self.own_text(resource, NETWORK_PROPERTY).filter(|name| !name.is_empty()) {
+    fn is_in_network(&self, resource: ResourceId, network: NetworkId, subnets: &[Subnet]) -> bool {
+        match self.own_private_text(resource, NETWORK_PROPERTY).filter(|name| !name.is_empty()) {
             Some(name) => self.resolve_network(name).is_ok_and(|named| named == network),
-            None => {
-                self.own_address(resource).is_some_and(|address| subnets.iter().any(|subnet| subnet.contains(address)))
-            }
+            None => self
+                .configured_address(resource)
+                .is_some_and(|address| subnets.iter().any(|subnet| subnet.contains(address))),
         }
     }
 
@@ -118,11 +118,11 @@ impl State {
             return None;
         }
         let mut networks = self.config.networks.keys();
-        networks.find(|network| self.stands_in(resource.id, **network, &self.subnets_of(**network))).copied()
+        networks.find(|network| self.is_in_network(resource.id, **network, &self.subnets_of(**network))).copied()
     }
 
-    pub(crate) fn own_address(&self, resource: ResourceId) -> Option<IpAddr> {
-        self.own_text(resource, ADDRESS_PROPERTY)?.parse().ok()
+    pub(crate) fn configured_address(&self, resource: ResourceId) -> Option<IpAddr> {
+        self.own_private_text(resource, ADDRESS_PROPERTY)?.parse().ok()
     }
 
     /// What is set, or what the cluster chooses; 0 for a network that does not exist.
@@ -149,8 +149,8 @@ impl State {
     /// Role as it may be set (policies 16.2).
     pub(super) fn check_role(&self, value: Option<&Value>) -> Result<(), Refused> {
         match value {
-            Some(Value::Dword(CLIENT)) => {
-                let message = say!(NetworkRoles);
+            Some(Value::Dword(ROLE_CLIENT)) => {
+                let message = message!(NetworkRoles);
                 Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message))
             }
             _ => Ok(()),
@@ -168,25 +168,25 @@ impl State {
         if touched.is_empty() {
             return Ok(());
         }
-        let (usual, hive) = (default_role(), draft.hive());
-        let role_then = |id: NetworkId| match hive.value(&Object::Network(id).path(), keys::ROLE) {
+        let (default, hive) = (default_role(), draft.hive());
+        let new_role = |id: NetworkId| match hive.value(&Object::Network(id).path(), keys::ROLE) {
             Some(Value::Dword(role)) => *role,
-            _ => usual,
+            _ => default,
         };
-        let changed = touched.into_iter().filter(|network| role_then(network.id) != network.role);
+        let changed = touched.into_iter().filter(|network| new_role(network.id) != network.role);
         for network in changed {
-            let role = role_then(network.id);
-            let next = || about_network("properties", &network.name);
-            let internal_left = self.config.networks.keys().any(|id| role_then(*id) & INTERNAL != 0);
-            if network.role & INTERNAL != 0 && !internal_left {
-                let message = say!(LastInternalNetwork { network: network.name });
+            let role = new_role(network.id);
+            let next = || network_command("properties", &network.name);
+            let internal_remains = self.config.networks.keys().any(|id| new_role(*id) & ROLE_INTERNAL != 0);
+            if network.role & ROLE_INTERNAL != 0 && !internal_remains {
+                let message = message!(LastInternalNetwork { network: network.name });
                 return Err(Refused::new(Win32Code::ERROR_CLUSTER_LAST_INTERNAL_NETWORK, message).next(next()));
             }
-            if network.role & CLIENT != 0
-                && role & CLIENT == 0
-                && let Some(dependent) = self.dependent_on(network)
+            if network.role & ROLE_CLIENT != 0
+                && role & ROLE_CLIENT == 0
+                && let Some(dependent) = self.first_resource_in(network)
             {
-                let message = say!(ClientsNeedNetwork { resource: dependent.name, network: network.name });
+                let message = message!(ClientsNeedNetwork { resource: dependent.name, network: network.name });
                 return Err(Refused::new(Win32Code::ERROR_CLUSTER_NETWORK_HAS_DEPENDENTS, message).next(next()));
             }
         }
@@ -196,13 +196,13 @@ impl State {
     /// The metric that a network has by itself.
     pub(crate) fn automatic_metric(&self, network: NetworkId) -> Option<Value> {
         let network = self.config.networks.get(&network)?;
-        let usual = property::find(property::table(ObjectKind::Network), keys::METRIC).map(property::default_value);
-        if network.role == INTERNAL { Some(Value::Dword(METRIC_INTERNAL_ONLY)) } else { usual }
+        let default = property::find(property::table(ObjectKind::Network), keys::METRIC).map(property::default_value);
+        if network.role == ROLE_INTERNAL { Some(Value::Dword(METRIC_INTERNAL_ONLY)) } else { default }
     }
 
     /// Network of an address resource as its host is told: where a cluster network is named, the adapter that connects the
     /// node to it, else the subnet (policies 16.15). Nothing for what names no cluster network.
-    pub(crate) fn network_of_host(&self, node: NodeId, type_name: &str, network: &str) -> Option<Value> {
+    pub(crate) fn network_for_host(&self, node: NodeId, type_name: &str, network: &str) -> Option<Value> {
         if network.is_empty() || !ADDRESS_TYPES.iter().any(|of_type| fold::equals(of_type, type_name)) {
             return None;
         }
@@ -216,9 +216,9 @@ impl Draft {
     /// Setting Metric ends its being chosen; choosing it again forgets what was set (policies 16.3).
     pub(super) fn couple_metric(&mut self, object: &Object, name: &str, value: Option<&Value>) -> Result<(), Refused> {
         match (name, value) {
-            (keys::METRIC, Some(_)) => self.couple(object, keys::AUTO_METRIC, Some(Value::Dword(0))),
-            (keys::METRIC, None) => self.couple(object, keys::AUTO_METRIC, None),
-            (keys::AUTO_METRIC, None | Some(Value::Dword(1))) => self.couple(object, keys::METRIC, None),
+            (keys::METRIC, Some(_)) => self.set_coupled(object, keys::AUTO_METRIC, Some(Value::Dword(0))),
+            (keys::METRIC, None) => self.set_coupled(object, keys::AUTO_METRIC, None),
+            (keys::AUTO_METRIC, None | Some(Value::Dword(1))) => self.set_coupled(object, keys::METRIC, None),
             _ => Ok(()),
         }
     }

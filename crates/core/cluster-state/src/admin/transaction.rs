@@ -10,10 +10,10 @@ use crate::command::{
 };
 use crate::outcome::{Level, Reply};
 use api::keys::Object;
-use model::{Refused, Version, Win32Code, say, shell_word};
+use model::{Refused, Version, Win32Code, message, shell_word};
 
 /// Events of one transaction: a long one must not push out what happened before.
-const EVENTS: usize = 100;
+const EVENTS_MAX: usize = 100;
 
 impl Apply<'_> {
     /// Refuses ERROR_REVISION_MISMATCH when there is a later change than who asks has seen, and else what a step refuses, with its number.
@@ -22,30 +22,30 @@ impl Apply<'_> {
         self.state.check_level(Version::SECOND)?;
         let latest = self.state.history.latest();
         if seen.is_some_and(|seen| seen < latest) {
-            let message = say!(ChangedMeanwhile { change: latest });
+            let message = message!(ChangedMeanwhile { change: latest });
             return Err(Refused::new(Win32Code::ERROR_REVISION_MISMATCH, message).next("quorate history"));
         }
         if let Some(index) = steps.iter().position(|step| !step.is_step()) {
-            return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, say!(IsNoStep)).of_step(index));
+            return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message!(IsNoStep)).of_step(index));
         }
         let before = self.state.clone();
-        self.events_left = EVENTS;
+        self.events_left = EVENTS_MAX;
         let mut reply = Reply::Done;
         for (index, step) in steps.iter().enumerate() {
-            match self.apply_asked(step) {
+            match self.apply_client_command(step) {
                 Ok(Reply::Done) => {}
                 Ok(Reply::Stored) if reply == Reply::Pending => {}
                 Ok(other) => reply = other,
                 Err(refused) => {
-                    self.start_over(before);
-                    return Err(without_what_is_not_there(refused, &steps[..index]).of_step(index));
+                    self.roll_back(before);
+                    return Err(drop_stale_suggestion(refused, &steps[..index]).of_step(index));
                 }
             }
         }
         self.events_left = usize::MAX;
-        if self.events_unsaid > 0 {
+        if self.events_dropped > 0 {
             let (subject, text) =
-                (self.state.subject(&Object::Cluster), say!(MoreWasChanged { more: self.events_unsaid }));
+                (self.state.subject(&Object::Cluster), message!(MoreWasChanged { more: self.events_dropped }));
             self.record(Level::Information, subject, "policies 29.1", text, Vec::new());
         }
         Ok(reply)
@@ -53,8 +53,8 @@ impl Apply<'_> {
 }
 
 /// The next command must not name what only the steps before had made.
-fn without_what_is_not_there(refused: Refused, before: &[Command]) -> Refused {
-    let names = before.iter().filter_map(made).map(shell_word);
+fn drop_stale_suggestion(refused: Refused, earlier_steps: &[Command]) -> Refused {
+    let names = earlier_steps.iter().filter_map(created_name).map(shell_word);
     match names.into_iter().any(|name| refused.next.contains(&name)) {
         true => refused.next(""),
         false => refused,
@@ -62,7 +62,7 @@ fn without_what_is_not_there(refused: Refused, before: &[Command]) -> Refused {
 }
 
 /// The name of what a step makes.
-fn made(step: &Command) -> Option<&str> {
+fn created_name(step: &Command) -> Option<&str> {
     match step {
         Command::Group(GroupCommand::Create { name, .. })
         | Command::Resource(ResourceCommand::Create { name, .. })

@@ -9,7 +9,7 @@ use crate::state::State;
 use api::keys::{self, Object};
 use bytes::Bytes;
 use model::hive::join;
-use model::{Message, NodeId, NodeKeys, Pass, PublicKey, Refused, Value, Win32Code, say};
+use model::{Message, NodeId, NodeKeys, Pass, PublicKey, Refused, Value, Win32Code, message};
 
 /// Bytes of a node's public key.
 pub const PUBLIC_BYTES: usize = 32;
@@ -38,30 +38,30 @@ impl Apply<'_> {
         let name = match self.state.config.nodes.get(&node) {
             Some(known) => known.name.clone(),
             None => {
-                let message = say!(NoNodeWithId { node });
+                let message = message!(NoNodeWithId { node });
                 return Err(Refused::new(Win32Code::ERROR_CLUSTER_NODE_NOT_FOUND, message).next("quorate node list"));
             }
         };
         if known.iter().any(|(_, value)| value.len() != PUBLIC_BYTES) {
-            return Err(invalid(say!(NodeKeyLength)));
+            return Err(invalid(message!(NodeKeyLength)));
         }
-        let has = |(path, value): &(&str, &[u8])| self.state.binary(path, node).as_deref() == Some(*value);
-        if known.iter().all(has) {
+        let is_stored = |(path, value): &(&str, &[u8])| self.state.vault_value(path, node).as_deref() == Some(*value);
+        if known.iter().all(is_stored) {
             return Ok(Reply::Done);
         }
-        let has_other_key = known.iter().any(|value| value.0 == keys::VAULT_NODES && !has(value));
-        let is_other = has_other_key && self.state.node_key(node).is_some();
+        let has_other_key = known.iter().any(|value| value.0 == keys::VAULT_NODES && !is_stored(value));
+        let replaces_key = has_other_key && self.state.node_key(node).is_some();
         let mut draft = Draft::new(self.state);
         if has_other_key {
-            forget(&mut draft, self.state, node)?;
+            remove_node_keys(&mut draft, self.state, node)?;
         }
         for (path, value) in known {
             draft.create_key(path)?;
             draft.change_value(path, &node.to_string(), Some(Value::Binary(Bytes::copy_from_slice(value))))?;
         }
         self.commit(draft);
-        if is_other {
-            let text = say!(NodeHasAnotherKey { node: name });
+        if replaces_key {
+            let text = message!(NodeHasAnotherKey { node: name });
             self.record(Level::Warning, self.state.subject(&Object::Node(node)), RULE, text, Vec::new());
         }
         Ok(Reply::Done)
@@ -70,14 +70,14 @@ impl Apply<'_> {
     fn add_generation(&mut self, generation: u32, wraps: &[(NodeId, Bytes)]) -> Result<Reply, Refused> {
         let next = self.state.key_generation().checked_add(1);
         if next != Some(generation) {
-            let message = say!(NotNextGeneration { generation });
+            let message = message!(NotNextGeneration { generation });
             let refusal = Refused::new(Win32Code::ERROR_REVISION_MISMATCH, message);
             return Err(refusal.next("quorate cluster rotate-key"));
         }
-        let is_sound =
+        let is_valid =
             |(node, wrap): &(NodeId, Bytes)| self.state.node_key(*node).is_some() && wrap.len() == WRAP_BYTES;
-        if wraps.is_empty() || !wraps.iter().all(is_sound) {
-            return Err(invalid(say!(KeyNeedsNodes)));
+        if wraps.is_empty() || !wraps.iter().all(is_valid) {
+            return Err(invalid(message!(KeyNeedsNodes)));
         }
         let mut draft = Draft::new(self.state);
         let path = generation_path(generation);
@@ -89,7 +89,7 @@ impl Apply<'_> {
         self.commit(draft);
         let names = wraps.iter().map(|(node, _)| self.state.config.node(*node).name.as_str());
         let names: Vec<&str> = names.collect();
-        let text = say!(GenerationIsInUse { generation, names });
+        let text = message!(GenerationIsInUse { generation, names });
         self.record(Level::Information, self.state.subject(&Object::Cluster), RULE, text, Vec::new());
         Ok(Reply::Done)
     }
@@ -97,11 +97,11 @@ impl Apply<'_> {
     /// For a node that was not there when the generation was made, or has another key since.
     fn add_wrap(&mut self, generation: u32, node: NodeId, public: &Bytes, wrap: &Bytes) -> Result<Reply, Refused> {
         if wrap.len() != WRAP_BYTES {
-            return Err(invalid(say!(WrappedKeyLength)));
+            return Err(invalid(message!(WrappedKeyLength)));
         }
         let is_known = (1..=self.state.key_generation()).contains(&generation);
         if !is_known || self.state.node_key(node).as_ref() != Some(public) {
-            let message = say!(GenerationIsNotKnown);
+            let message = message!(GenerationIsNotKnown);
             return Err(Refused::new(Win32Code::ERROR_REVISION_MISMATCH, message));
         }
         if self.state.wrapped_key(generation, node).is_some() {
@@ -117,7 +117,7 @@ impl Apply<'_> {
 }
 
 /// A node that is evicted, or has another key, opens nothing that was wrapped for it.
-pub(super) fn forget(draft: &mut Draft, state: &State, node: NodeId) -> Result<(), Refused> {
+pub(super) fn remove_node_keys(draft: &mut Draft, state: &State, node: NodeId) -> Result<(), Refused> {
     let name = node.to_string();
     let generations = (1..=state.key_generation()).map(generation_path);
     for path in generations.chain([keys::VAULT_NODES, keys::VAULT_SIGNING, keys::VAULT_PASSES].map(str::to_owned)) {
@@ -139,17 +139,17 @@ impl State {
 
     /// The public half of a node's own key.
     pub fn node_key(&self, node: NodeId) -> Option<Bytes> {
-        self.binary(keys::VAULT_NODES, node)
+        self.vault_value(keys::VAULT_NODES, node)
     }
 
     /// The key of a node's certificate. Known from the second functional level on.
     pub fn signing_key(&self, node: NodeId) -> Option<PublicKey> {
-        self.binary(keys::VAULT_SIGNING, node)?.as_ref().try_into().ok()
+        self.vault_value(keys::VAULT_SIGNING, node)?.as_ref().try_into().ok()
     }
 
     /// What members show to the node.
     pub fn node_pass(&self, node: NodeId) -> Option<Pass> {
-        self.binary(keys::VAULT_PASSES, node)?.as_ref().try_into().ok()
+        self.vault_value(keys::VAULT_PASSES, node)?.as_ref().try_into().ok()
     }
 
     /// Both of a node's keys.
@@ -159,10 +159,10 @@ impl State {
 
     /// A generation as it was wrapped for a node.
     pub fn wrapped_key(&self, generation: u32, node: NodeId) -> Option<Bytes> {
-        self.binary(&generation_path(generation), node)
+        self.vault_value(&generation_path(generation), node)
     }
 
-    fn binary(&self, path: &str, node: NodeId) -> Option<Bytes> {
+    fn vault_value(&self, path: &str, node: NodeId) -> Option<Bytes> {
         match self.hive.value(path, &node.to_string()) {
             Some(Value::Binary(bytes)) => Some(bytes.clone()),
             _ => None,

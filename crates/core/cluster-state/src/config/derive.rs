@@ -1,9 +1,9 @@
 //! Reading typed objects out of the hive.
 //!
 //! After a command only the objects whose keys it touched are read again; a snapshot is read whole. Reading never panics:
-//! a hive that does not hold what an object needs is [`Damage`], which a command cannot cause and a snapshot can.
+//! a hive that does not hold what an object needs is [`Corruption`], which a command cannot cause and a snapshot can.
 
-use super::distances::lease_for_witness_ms;
+use super::lease_lengths::lease_for_witness_ms;
 use super::{
     ClusterConfig, Config, Demands, FailbackWindow, GroupConfig, LeasesByDistance, NodeConfig, ResourceConfig,
     TypeConfig, WitnessConfig,
@@ -23,47 +23,47 @@ use std::sync::Arc;
 
 /// Where the hive does not hold what an object needs, in words.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Damage(pub String);
+pub struct Corruption(pub String);
 
-impl fmt::Display for Damage {
+impl fmt::Display for Corruption {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)
     }
 }
 
-impl std::error::Error for Damage {}
+impl std::error::Error for Corruption {}
 
 impl Config {
     /// Reads every object.
-    pub(crate) fn derive_all(hive: &Hive) -> Result<Config, Damage> {
+    pub(crate) fn derive_all(hive: &Hive) -> Result<Config, Corruption> {
         let mut config = Config::default();
         config.derive(hive, &Object::Cluster)?;
         for key in object_keys(hive, keys::NODES) {
-            config.derive(hive, &Object::Node(NodeId(id_of(keys::NODES, key)?)))?;
+            config.derive(hive, &Object::Node(NodeId(parse_id(keys::NODES, key)?)))?;
         }
         for key in object_keys(hive, keys::RESOURCE_TYPES) {
             config.derive(hive, &Object::ResourceType(key.name().into()))?;
         }
         for key in object_keys(hive, keys::FAULT_DOMAINS) {
-            config.derive(hive, &Object::FaultDomain(id_of(keys::FAULT_DOMAINS, key)?))?;
+            config.derive(hive, &Object::FaultDomain(parse_id(keys::FAULT_DOMAINS, key)?))?;
         }
         for key in object_keys(hive, keys::GROUPS) {
-            config.derive(hive, &Object::Group(id_of(keys::GROUPS, key)?))?;
+            config.derive(hive, &Object::Group(parse_id(keys::GROUPS, key)?))?;
         }
         for key in object_keys(hive, keys::RESOURCES) {
-            config.derive(hive, &Object::Resource(id_of(keys::RESOURCES, key)?))?;
+            config.derive(hive, &Object::Resource(parse_id(keys::RESOURCES, key)?))?;
         }
         for key in object_keys(hive, keys::GROUP_SETS) {
-            config.derive(hive, &Object::GroupSet(id_of(keys::GROUP_SETS, key)?))?;
+            config.derive(hive, &Object::GroupSet(parse_id(keys::GROUP_SETS, key)?))?;
         }
         for key in object_keys(hive, keys::AFFINITY_RULES) {
             config.derive(hive, &Object::AffinityRule(key.name().into()))?;
         }
         for key in object_keys(hive, keys::NETWORKS) {
-            config.derive(hive, &Object::Network(id_of(keys::NETWORKS, key)?))?;
+            config.derive(hive, &Object::Network(parse_id(keys::NETWORKS, key)?))?;
         }
         for key in object_keys(hive, keys::NETWORK_INTERFACES) {
-            config.derive(hive, &Object::NetInterface(id_of(keys::NETWORK_INTERFACES, key)?))?;
+            config.derive(hive, &Object::NetInterface(parse_id(keys::NETWORK_INTERFACES, key)?))?;
         }
         config.check_references()?;
         config.check_network_references()?;
@@ -72,9 +72,9 @@ impl Config {
     }
 
     /// Reads one object again; one whose key is gone is forgotten.
-    pub(crate) fn derive(&mut self, hive: &Hive, object: &Object) -> Result<(), Damage> {
+    pub(crate) fn derive(&mut self, hive: &Hive, object: &Object) -> Result<(), Corruption> {
         let path = object.path();
-        let key = hive.key(&path).map(|key| Source { key, path: &path });
+        let key = hive.key(&path).map(|key| KeyReader { key, path: &path });
         match object {
             Object::Cluster => self.derive_cluster(key),
             Object::Node(id) => self.derive_node(*id, key),
@@ -89,92 +89,92 @@ impl Config {
         }
     }
 
-    fn derive_cluster(&mut self, source: Option<Source<'_>>) -> Result<(), Damage> {
-        let Some(source) = source else {
-            return Err(Damage("The hive has no root".into()));
+    fn derive_cluster(&mut self, reader: Option<KeyReader<'_>>) -> Result<(), Corruption> {
+        let Some(reader) = reader else {
+            return Err(Corruption("The hive has no root".into()));
         };
         let table = ObjectKind::Cluster;
-        let (witness, witness_places) =
-            (source.optional_id(keys::QUORUM_RESOURCE)?, source.dword(keys::WITNESS_PLACES)?.unwrap_or(0) as u16);
-        let lease = |delay, threshold| -> Result<u64, Damage> {
-            let (delay_ms, threshold): (u32, u32) = (source.number(table, delay)?, source.number(table, threshold)?);
+        let (witness, witness_location_count) =
+            (reader.optional_id(keys::QUORUM_RESOURCE)?, reader.dword(keys::WITNESS_PLACES)?.unwrap_or(0) as u16);
+        let lease = |delay, threshold| -> Result<u64, Corruption> {
+            let (delay_ms, threshold): (u32, u32) = (reader.number(table, delay)?, reader.number(table, threshold)?);
             Ok(u64::from(delay_ms) * u64::from(threshold))
         };
-        let version = source.version()?;
+        let version = reader.version()?;
         // Before level 3 the value is the user's own, of any type.
-        let latency_ms = source.dword(keys::WITNESS_LATENCY).ok().flatten().filter(|_| version >= Version::THIRD);
+        let latency_ms = reader.dword(keys::WITNESS_LATENCY).ok().flatten().filter(|_| version >= Version::THIRD);
         let witness_latency_ms = latency_ms.unwrap_or(0);
         self.cluster = Arc::new(ClusterConfig {
-            name: source.text(keys::CLUSTER_NAME)?.unwrap_or_default(),
-            instance: source.parsed(keys::CLUSTER_INSTANCE_ID)?.unwrap_or_default(),
-            heartbeat_ms: source.number(table, "SameSubnetDelay")?,
+            name: reader.text(keys::CLUSTER_NAME)?.unwrap_or_default(),
+            instance: reader.parsed(keys::CLUSTER_INSTANCE_ID)?.unwrap_or_default(),
+            heartbeat_ms: reader.number(table, "SameSubnetDelay")?,
             leases: LeasesByDistance {
                 near_ms: lease("SameSubnetDelay", "SameSubnetThreshold")?.max(lease_for_witness_ms(witness_latency_ms)),
                 across_subnets_ms: lease("CrossSubnetDelay", "CrossSubnetThreshold")?,
                 across_sites_ms: lease("CrossSiteDelay", "CrossSiteThreshold")?,
             },
-            ignore_persistent_state_on_startup: source.flag(table, "IgnorePersistentStateOnStartup")?,
-            minimum_preemptor_priority: source.number(table, "MinimumPreemptorPriority")?,
-            minimum_never_preempt_priority: source.number(table, "MinimumNeverPreemptPriority")?,
-            group_wait_delay_s: source.number(table, "ClusterGroupWaitDelay")?,
-            disable_preferred_owner_randomization: source.flag(table, "DisableGroupPreferredOwnerRandomization")?,
-            drain_on_shutdown: source.flag(table, "DrainOnShutdown")?,
-            shutdown_timeout_min: source.number(table, "ShutdownTimeoutInMinutes")?,
-            quarantine_threshold: source.number(table, "QuarantineThreshold")?,
-            quarantine_duration_s: limit::of_number(source.number(table, "QuarantineDuration")?),
-            enforced_anti_affinity: source.flag(table, "ClusterEnforcedAntiAffinity")?,
-            placement_options: source.number(table, "PlacementOptions")?,
-            preferred_site: source.text("PreferredSite")?.unwrap_or_default(),
-            cluster_group: source.parsed(keys::CLUSTER_GROUP)?,
-            available_storage: source.parsed(keys::AVAILABLE_STORAGE)?,
-            cluster_name_resource: source.parsed(keys::CLUSTER_NAME_RESOURCE)?,
-            group_dependency_timeout_s: limit::of_number(source.number(table, "GroupDependencyTimeout")?),
-            add_evict_delay_s: source.number(table, "AddEvictDelay")?,
+            ignore_persistent_state_on_startup: reader.flag(table, "IgnorePersistentStateOnStartup")?,
+            minimum_preemptor_priority: reader.number(table, "MinimumPreemptorPriority")?,
+            minimum_never_preempt_priority: reader.number(table, "MinimumNeverPreemptPriority")?,
+            group_wait_delay_s: reader.number(table, "ClusterGroupWaitDelay")?,
+            disable_preferred_owner_randomization: reader.flag(table, "DisableGroupPreferredOwnerRandomization")?,
+            drain_on_shutdown: reader.flag(table, "DrainOnShutdown")?,
+            shutdown_timeout_min: reader.number(table, "ShutdownTimeoutInMinutes")?,
+            quarantine_threshold: reader.number(table, "QuarantineThreshold")?,
+            quarantine_duration_s: limit::from_number(reader.number(table, "QuarantineDuration")?),
+            enforced_anti_affinity: reader.flag(table, "ClusterEnforcedAntiAffinity")?,
+            placement_options: reader.number(table, "PlacementOptions")?,
+            preferred_site: reader.text("PreferredSite")?.unwrap_or_default(),
+            cluster_group: reader.parsed(keys::CLUSTER_GROUP)?,
+            available_storage: reader.parsed(keys::AVAILABLE_STORAGE)?,
+            cluster_name_resource: reader.parsed(keys::CLUSTER_NAME_RESOURCE)?,
+            group_dependency_timeout_s: limit::from_number(reader.number(table, "GroupDependencyTimeout")?),
+            add_evict_delay_s: reader.number(table, "AddEvictDelay")?,
             version,
-            upgrade_in_progress: source.dword(keys::UPGRADE_IN_PROGRESS)?.unwrap_or(0) != 0,
-            default_network_role: source.number(table, "DefaultNetworkRole")?,
-            dynamic_quorum: source.flag(table, "DynamicQuorum")?,
-            lower_quorum_priority_node: Some(source.number(table, "LowerQuorumPriorityNodeId")?)
+            upgrade_in_progress: reader.dword(keys::UPGRADE_IN_PROGRESS)?.unwrap_or(0) != 0,
+            default_network_role: reader.number(table, "DefaultNetworkRole")?,
+            dynamic_quorum: reader.flag(table, "DynamicQuorum")?,
+            lower_quorum_priority_node: Some(reader.number(table, "LowerQuorumPriorityNodeId")?)
                 .filter(|node| *node != 0)
                 .map(NodeId),
-            witness: witness.map(|resource| WitnessConfig { resource, place: witness_places }),
-            witness_places,
+            witness: witness.map(|resource| WitnessConfig { resource, place: witness_location_count }),
+            witness_location_count,
             witness_latency_ms,
-            forced_quorum: source.flag(table, keys::FIX_QUORUM)?,
-            destroyed: source.dword(keys::DESTROYED)?.unwrap_or(0) != 0,
-            access: source.access_list()?.map(Arc::new),
+            forced_quorum: reader.flag(table, keys::FIX_QUORUM)?,
+            destroyed: reader.dword(keys::DESTROYED)?.unwrap_or(0) != 0,
+            access: reader.access_list()?.map(Arc::new),
         });
         Ok(())
     }
 
-    fn derive_node(&mut self, id: NodeId, source: Option<Source<'_>>) -> Result<(), Damage> {
+    fn derive_node(&mut self, id: NodeId, reader: Option<KeyReader<'_>>) -> Result<(), Corruption> {
         let old = self.nodes.get(&id).map(|node| fold(&node.name));
-        let Some(source) = source else {
+        let Some(reader) = reader else {
             self.nodes.remove(&id);
-            forget_name(&mut self.node_names, old, &id);
+            unindex_name(&mut self.node_names, old, &id);
             return Ok(());
         };
         let node = NodeConfig {
             id,
-            name: source.required_text(keys::NODE_NAME)?,
-            storage: source.dword(keys::STORAGE)?.unwrap_or(1),
-            address: source.text(keys::ADDRESS)?.unwrap_or_default(),
-            paused: source.dword(keys::PAUSED)?.unwrap_or(0) != 0,
-            may_vote: source.flag(ObjectKind::Node, "NodeWeight")?,
-            versions: source.version_range()?,
-            fault_domain: source.optional_id(keys::FAULT_DOMAIN_ID)?,
-            offered: source.needs(ObjectKind::Node, "MemoryOffered", "CpuOffered")?,
+            name: reader.required_text(keys::NODE_NAME)?,
+            storage: reader.dword(keys::STORAGE)?.unwrap_or(1),
+            address: reader.text(keys::ADDRESS)?.unwrap_or_default(),
+            paused: reader.dword(keys::PAUSED)?.unwrap_or(0) != 0,
+            may_vote: reader.flag(ObjectKind::Node, "NodeWeight")?,
+            versions: reader.version_range()?,
+            fault_domain: reader.optional_id(keys::FAULT_DOMAIN_ID)?,
+            offered: reader.needs(ObjectKind::Node, "MemoryOffered", "CpuOffered")?,
         };
-        rename(&mut self.node_names, old, &node.name, id, &source)?;
+        index_name(&mut self.node_names, old, &node.name, id, &reader)?;
         self.nodes.insert(id, Arc::new(node));
         Ok(())
     }
 
-    fn derive_group(&mut self, id: GroupId, source: Option<Source<'_>>) -> Result<(), Damage> {
+    fn derive_group(&mut self, id: GroupId, reader: Option<KeyReader<'_>>) -> Result<(), Corruption> {
         let old = self.groups.get(&id).cloned();
         let old_name = old.as_ref().map(|group| fold(&group.name));
-        let resources = match &source {
-            Some(source) => source.ids::<ResourceId>(keys::CONTAINS)?.unwrap_or_default(),
+        let resources = match &reader {
+            Some(reader) => reader.ids::<ResourceId>(keys::CONTAINS)?.unwrap_or_default(),
             None => Vec::new(),
         };
         if old.as_ref().is_none_or(|old| old.resources != resources) {
@@ -187,30 +187,30 @@ impl Config {
                 self.resource_groups.insert(*resource, id);
             }
         }
-        let Some(source) = source else {
+        let Some(reader) = reader else {
             self.groups.remove(&id);
             self.deleting.remove(&id);
-            self.forget_classes(id, old.as_ref());
-            forget_name(&mut self.group_names, old_name, &id);
+            self.unindex_classes(id, old.as_ref());
+            unindex_name(&mut self.group_names, old_name, &id);
             if let Some(old) = old {
-                self.group_dependencies.forget_group(&old);
+                self.group_dependencies.unindex_group(&old);
             }
             return Ok(());
         };
         let table = ObjectKind::Group;
         let mut group = GroupConfig {
             id,
-            name: source.required_text(keys::NAME)?,
-            group_type: source.number(table, keys::GROUP_TYPE)?,
-            preferred_owners: source.ids(keys::PREFERRED_OWNERS)?.unwrap_or_default(),
+            name: reader.required_text(keys::NAME)?,
+            group_type: reader.number(table, keys::GROUP_TYPE)?,
+            preferred_owners: reader.ids(keys::PREFERRED_OWNERS)?.unwrap_or_default(),
             resources,
-            failback_window: source.failback_window()?,
+            failback_window: reader.failback_window()?,
             core: self.cluster.cluster_group == Some(id) || self.cluster.available_storage == Some(id),
-            deleting: source.dword(keys::DELETING)?.unwrap_or(0) != 0,
-            depends_on: source.group_providers()?,
-            depends_on_set: source.parsed(keys::DEPENDS_ON_SET)?,
-            anti_affinity: source.class_names()?,
-            preferred_site: source.text("PreferredSite")?.unwrap_or_default(),
+            deleting: reader.dword(keys::DELETING)?.unwrap_or(0) != 0,
+            depends_on: reader.group_providers()?,
+            depends_on_set: reader.parsed(keys::DEPENDS_ON_SET)?,
+            anti_affinity: reader.class_names()?,
+            preferred_site: reader.text("PreferredSite")?.unwrap_or_default(),
             // The numbers are read below.
             persistent_online: false,
             failover_threshold: None,
@@ -222,59 +222,60 @@ impl Config {
             cold_start: false,
             start_delay_ms: 0,
         };
-        group.read_numbers(&source)?;
+        group.read_numeric_properties(&reader)?;
         if old.as_ref().is_none_or(|old| old.anti_affinity != group.anti_affinity) {
-            self.forget_classes(id, old.as_ref());
-            self.learn_classes(id, &group.anti_affinity);
+            self.unindex_classes(id, old.as_ref());
+            self.index_classes(id, &group.anti_affinity);
         }
-        rename(&mut self.group_names, old_name, &group.name, id, &source)?;
+        index_name(&mut self.group_names, old_name, &group.name, id, &reader)?;
         if group.deleting != old.as_ref().is_some_and(|old| old.deleting) {
             match group.deleting {
                 true => self.deleting.insert(id),
                 false => self.deleting.remove(&id),
             };
         }
-        self.group_dependencies.change_group(old.as_deref(), &group);
+        self.group_dependencies.update_group(old.as_deref(), &group);
         self.groups.insert(id, Arc::new(group));
         Ok(())
     }
 
-    fn derive_resource(&mut self, id: ResourceId, source: Option<Source<'_>>) -> Result<(), Damage> {
+    fn derive_resource(&mut self, id: ResourceId, reader: Option<KeyReader<'_>>) -> Result<(), Corruption> {
         let before = self.resources.get(&id).cloned();
         let old = before.as_ref().map(|resource| fold(&resource.name));
-        let Some(source) = source else {
+        let Some(reader) = reader else {
             self.resources.remove(&id);
-            self.change_demands(before.as_deref(), None);
-            forget_name(&mut self.resource_names, old, &id);
+            self.update_demands(before.as_deref(), None);
+            unindex_name(&mut self.resource_names, old, &id);
             return Ok(());
         };
         let table = ObjectKind::Resource;
-        let type_name = source.required_text(keys::TYPE)?;
+        let type_name = reader.required_text(keys::TYPE)?;
         let of_type = self.types.get(&fold(&type_name)).cloned();
-        let of_type = of_type.ok_or_else(|| source.damage(&format!("is of type \"{type_name}\", which is missing")))?;
-        let group = self.resource_groups.get(&id).copied().ok_or_else(|| source.damage("is in no group"))?;
-        let own_interval = |name, types: u32| -> Result<u32, Damage> {
+        let of_type =
+            of_type.ok_or_else(|| reader.corruption(&format!("is of type \"{type_name}\", which is missing")))?;
+        let group = self.resource_groups.get(&id).copied().ok_or_else(|| reader.corruption("is in no group"))?;
+        let own_interval = |name, type_default: u32| -> Result<u32, Corruption> {
             // Without a limit of its own it has the type's.
-            Ok(source.dword(name)?.and_then(limit::of_number).unwrap_or(types))
+            Ok(reader.dword(name)?.and_then(limit::from_number).unwrap_or(type_default))
         };
-        let possible_owners = source.ids(keys::POSSIBLE_OWNERS)?;
+        let possible_owners = reader.ids(keys::POSSIBLE_OWNERS)?;
         let restricted = possible_owners.is_some() || of_type.possible_owners.is_some();
-        let needs = source.needs(table, "MemoryNeeded", "CpuNeeded")?;
+        let needs = reader.needs(table, "MemoryNeeded", "CpuNeeded")?;
         let mut resource = ResourceConfig {
             id,
-            name: source.required_text(keys::NAME)?,
+            name: reader.required_text(keys::NAME)?,
             type_name: of_type.name.clone(),
             of_type: Arc::clone(&of_type),
             group,
             possible_owners,
             demands: Demands { needs, restricted: restricted.into() },
-            dependencies: source.dependencies()?,
-            pending_timeout_ms: source.dword("PendingTimeout")?.unwrap_or(of_type.pending_timeout_ms),
-            deadlock_timeout_ms: source.dword("DeadlockTimeout")?.unwrap_or(of_type.deadlock_timeout_ms),
+            dependencies: reader.dependencies()?,
+            pending_timeout_ms: reader.dword("PendingTimeout")?.unwrap_or(of_type.pending_timeout_ms),
+            deadlock_timeout_ms: reader.dword("DeadlockTimeout")?.unwrap_or(of_type.deadlock_timeout_ms),
             looks_alive_ms: own_interval("LooksAlivePollInterval", of_type.looks_alive_ms)?,
             is_alive_ms: own_interval("IsAlivePollInterval", of_type.is_alive_ms)?,
-            in_maintenance: source.dword(keys::MAINTENANCE_MODE)?.unwrap_or(0) != 0,
-            core: source.dword(keys::FLAGS)?.unwrap_or(0) & keys::FLAG_CORE != 0,
+            in_maintenance: reader.dword(keys::MAINTENANCE_MODE)?.unwrap_or(0) != 0,
+            core: reader.dword(keys::FLAGS)?.unwrap_or(0) & keys::FLAG_CORE != 0,
             // The numbers are read below.
             persistent_online: None,
             restart_action: 0,
@@ -284,33 +285,33 @@ impl Config {
             retry_period_ms: None,
             separate_monitor: false,
         };
-        resource.read_numbers(&source)?;
-        self.change_demands(before.as_deref(), Some(&resource));
-        rename(&mut self.resource_names, old, &resource.name, id, &source)?;
+        resource.read_numeric_properties(&reader)?;
+        self.update_demands(before.as_deref(), Some(&resource));
+        index_name(&mut self.resource_names, old, &resource.name, id, &reader)?;
         self.resources.insert(id, Arc::new(resource));
         Ok(())
     }
 
-    fn derive_type(&mut self, hive: &Hive, name: &str, source: Option<Source<'_>>) -> Result<(), Damage> {
-        let Some(source) = source else {
+    fn derive_type(&mut self, hive: &Hive, name: &str, reader: Option<KeyReader<'_>>) -> Result<(), Corruption> {
+        let Some(reader) = reader else {
             self.types.remove(&fold(name));
             return Ok(());
         };
         let table = ObjectKind::ResourceType;
         let built_in = self.built_in_type(name);
         let of_type = TypeConfig {
-            name: source.key.name().into(),
-            display_name: source.text(keys::NAME)?.unwrap_or_default(),
-            dll_name: source.text(keys::DLL_NAME)?.unwrap_or_default(),
-            looks_alive_ms: source.number(table, "LooksAlivePollInterval")?,
-            is_alive_ms: source.number(table, "IsAlivePollInterval")?,
-            pending_timeout_ms: source.number(table, "PendingTimeout")?,
-            deadlock_timeout_ms: source.number(table, "DeadlockTimeout")?,
-            possible_owners: source.ids(keys::POSSIBLE_OWNERS)?,
-            characteristics: source.dword(keys::CHARACTERISTICS)?.unwrap_or(0)
+            name: reader.key.name().into(),
+            display_name: reader.text(keys::NAME)?.unwrap_or_default(),
+            dll_name: reader.text(keys::DLL_NAME)?.unwrap_or_default(),
+            looks_alive_ms: reader.number(table, "LooksAlivePollInterval")?,
+            is_alive_ms: reader.number(table, "IsAlivePollInterval")?,
+            pending_timeout_ms: reader.number(table, "PendingTimeout")?,
+            deadlock_timeout_ms: reader.number(table, "DeadlockTimeout")?,
+            possible_owners: reader.ids(keys::POSSIBLE_OWNERS)?,
+            characteristics: reader.dword(keys::CHARACTERISTICS)?.unwrap_or(0)
                 | built_in.map_or(0, |known| known.characteristics),
             // At the first level it has no effect, so it need not wait for the second.
-            starts_elsewhere: resource_types::implementation(name).is_some_and(|known| known.starts_elsewhere()),
+            starts_elsewhere: resource_types::implementation(name).is_some_and(|known| known.may_outlive_host()),
         };
         let previous = self.types.insert(fold(name), Arc::new(of_type));
         if previous.is_some() {
@@ -320,32 +321,38 @@ impl Config {
     }
 
     /// Resources hold the values they take from their type.
-    fn derive_resources_of(&mut self, hive: &Hive, type_name: &str) -> Result<(), Damage> {
-        let of_the_type = |resource: &&Arc<ResourceConfig>| fold::equals(&resource.type_name, type_name);
-        let ids: Vec<ResourceId> = self.resources.values().filter(of_the_type).map(|resource| resource.id).collect();
+    fn derive_resources_of(&mut self, hive: &Hive, type_name: &str) -> Result<(), Corruption> {
+        let has_type = |resource: &&Arc<ResourceConfig>| fold::equals(&resource.type_name, type_name);
+        let ids: Vec<ResourceId> = self.resources.values().filter(has_type).map(|resource| resource.id).collect();
         ids.into_iter().try_for_each(|id| self.derive(hive, &Object::Resource(id)))
     }
 
     /// Every id that an object names is that of an object that exists, and dependencies stay inside one group.
-    fn check_references(&self) -> Result<(), Damage> {
+    fn check_references(&self) -> Result<(), Corruption> {
         for group in self.groups.values() {
             if let Some(resource) = group.resources.iter().find(|id| !self.resources.contains_key(*id)) {
-                return Err(Damage(format!("Group \"{}\" lists resource {resource}, which is missing", group.name)));
+                return Err(Corruption(format!(
+                    "Group \"{}\" lists resource {resource}, which is missing",
+                    group.name
+                )));
             }
             if group.preferred_owners.iter().any(|node| !self.nodes.contains_key(node)) {
-                return Err(Damage(format!("Group \"{}\" prefers a node that is missing", group.name)));
+                return Err(Corruption(format!("Group \"{}\" prefers a node that is missing", group.name)));
             }
         }
         let owners = self.resources.values().map(|resource| &resource.possible_owners);
         let owners = owners.chain(self.types.values().map(|of_type| &of_type.possible_owners));
         if owners.flatten().flatten().any(|node| !self.nodes.contains_key(node)) {
-            return Err(Damage("A possible owner is a node that is missing".into()));
+            return Err(Corruption("A possible owner is a node that is missing".into()));
         }
         for resource in self.resources.values() {
-            let here =
+            let in_same_group =
                 |id: &ResourceId| self.resources.get(id).is_some_and(|provider| provider.group == resource.group);
-            if !resource.dependencies.providers().all(here) {
-                return Err(Damage(format!("\"{}\" depends on a resource that is not in its group", resource.name)));
+            if !resource.dependencies.providers().all(in_same_group) {
+                return Err(Corruption(format!(
+                    "\"{}\" depends on a resource that is not in its group",
+                    resource.name
+                )));
             }
         }
         self.check_start_order()
@@ -356,11 +363,11 @@ fn object_keys<'a>(hive: &'a Hive, class: &str) -> Vec<&'a Key> {
     hive.key(class).map(|key| key.subkeys().collect()).unwrap_or_default()
 }
 
-fn id_of<T: FromStr>(class: &str, key: &Key) -> Result<T, Damage> {
-    key.name().parse().map_err(|_| Damage(format!("{class}\\{} is not the key of an object", key.name())))
+fn parse_id<T: FromStr>(class: &str, key: &Key) -> Result<T, Corruption> {
+    key.name().parse().map_err(|_| Corruption(format!("{class}\\{} is not the key of an object", key.name())))
 }
 
-pub(super) fn forget_name<Id: PartialEq + Clone>(names: &mut imbl::OrdMap<Folded, Id>, old: Option<Folded>, id: &Id) {
+pub(super) fn unindex_name<Id: PartialEq + Clone>(names: &mut imbl::OrdMap<Folded, Id>, old: Option<Folded>, id: &Id) {
     if let Some(old) = old
         && names.get(&old) == Some(id)
     {
@@ -369,40 +376,42 @@ pub(super) fn forget_name<Id: PartialEq + Clone>(names: &mut imbl::OrdMap<Folded
 }
 
 /// Nothing to write for most changes: the name is what it was.
-pub(super) fn rename<Id: PartialEq + Clone>(
+pub(super) fn index_name<Id: PartialEq + Clone>(
     names: &mut imbl::OrdMap<Folded, Id>,
     old: Option<Folded>,
     name: &str,
     id: Id,
-    source: &Source<'_>,
-) -> Result<(), Damage> {
+    reader: &KeyReader<'_>,
+) -> Result<(), Corruption> {
     let new = fold(name);
     if old.as_ref() == Some(&new) && names.get(&new) == Some(&id) {
         return Ok(());
     }
-    forget_name(names, old, &id);
+    unindex_name(names, old, &id);
     match names.insert(new, id.clone()) {
-        Some(other) if other != id => Err(source.damage(&format!("has the name \"{name}\", which another object has"))),
+        Some(other) if other != id => {
+            Err(reader.corruption(&format!("has the name \"{name}\", which another object has")))
+        }
         _ => Ok(()),
     }
 }
 
-/// The key of one object, with its path for the words of [`Damage`].
-pub(super) struct Source<'a> {
+/// The key of one object, with its path for the words of [`Corruption`].
+pub(super) struct KeyReader<'a> {
     pub(super) key: &'a Key,
     path: &'a str,
 }
 
-impl Source<'_> {
-    pub(super) fn damage(&self, what: &str) -> Damage {
-        Damage(format!("The object at \"{}\" {what}", self.path))
+impl KeyReader<'_> {
+    pub(super) fn corruption(&self, what: &str) -> Corruption {
+        Corruption(format!("The object at \"{}\" {what}", self.path))
     }
 
-    pub(super) fn wrong_type(&self, name: &str) -> Damage {
-        self.damage(&format!("has a value {name} of a wrong type"))
+    pub(super) fn wrong_type(&self, name: &str) -> Corruption {
+        self.corruption(&format!("has a value {name} of a wrong type"))
     }
 
-    pub(super) fn text(&self, name: &str) -> Result<Option<String>, Damage> {
+    pub(super) fn text(&self, name: &str) -> Result<Option<String>, Corruption> {
         match self.key.value(name) {
             None => Ok(None),
             Some(Value::Sz(text)) => Ok(Some(text.clone())),
@@ -410,16 +419,16 @@ impl Source<'_> {
         }
     }
 
-    pub(super) fn required_text(&self, name: &str) -> Result<String, Damage> {
-        self.text(name)?.ok_or_else(|| self.damage(&format!("has no value {name}")))
+    pub(super) fn required_text(&self, name: &str) -> Result<String, Corruption> {
+        self.text(name)?.ok_or_else(|| self.corruption(&format!("has no value {name}")))
     }
 
-    pub(super) fn parsed<T: FromStr>(&self, name: &str) -> Result<Option<T>, Damage> {
+    pub(super) fn parsed<T: FromStr>(&self, name: &str) -> Result<Option<T>, Corruption> {
         let text = self.text(name)?;
-        text.map(|text| text.parse().map_err(|_| self.damage(&format!("has \"{text}\" in {name}")))).transpose()
+        text.map(|text| text.parse().map_err(|_| self.corruption(&format!("has \"{text}\" in {name}")))).transpose()
     }
 
-    pub(super) fn dword(&self, name: &str) -> Result<Option<u32>, Damage> {
+    pub(super) fn dword(&self, name: &str) -> Result<Option<u32>, Corruption> {
         match self.key.value(name) {
             None => Ok(None),
             Some(Value::Dword(number)) => Ok(Some(*number)),
@@ -428,19 +437,19 @@ impl Source<'_> {
     }
 
     /// A common property, or the default of its table.
-    pub(super) fn number(&self, of: ObjectKind, name: &str) -> Result<u32, Damage> {
+    pub(super) fn number(&self, kind: ObjectKind, name: &str) -> Result<u32, Corruption> {
         if let Some(number) = self.dword(name)? {
             return Ok(number);
         }
-        Ok(default_number(of, name))
+        Ok(default_number(kind, name))
     }
 
-    pub(super) fn flag(&self, of: ObjectKind, name: &str) -> Result<bool, Damage> {
-        Ok(self.number(of, name)? != 0)
+    pub(super) fn flag(&self, kind: ObjectKind, name: &str) -> Result<bool, Corruption> {
+        Ok(self.number(kind, name)? != 0)
     }
 
     /// Of the cluster's security descriptor.
-    fn access_list(&self) -> Result<Option<AccessList>, Damage> {
+    fn access_list(&self) -> Result<Option<AccessList>, Corruption> {
         match self.key.value(access::PROPERTY) {
             None => Ok(None),
             Some(Value::Binary(bytes)) => Ok(AccessList::of_property(bytes)),
@@ -448,58 +457,58 @@ impl Source<'_> {
         }
     }
 
-    pub(super) fn ids<T: IdText>(&self, name: &str) -> Result<Option<Vec<T>>, Damage> {
+    pub(super) fn ids<T: ParseId>(&self, name: &str) -> Result<Option<Vec<T>>, Corruption> {
         let list = match self.key.value(name) {
             None => return Ok(None),
             Some(Value::MultiSz(list)) => list,
             Some(_) => return Err(self.wrong_type(name)),
         };
         let ids = list.iter().map(|text| T::from_text(text)).collect::<Option<Vec<T>>>();
-        ids.map(Some).ok_or_else(|| self.damage(&format!("has an entry in {name} that is no id")))
+        ids.map(Some).ok_or_else(|| self.corruption(&format!("has an entry in {name} that is no id")))
     }
 
     /// Both ends have to be hours of the day (policies 7.5).
-    fn failback_window(&self) -> Result<Option<FailbackWindow>, Damage> {
+    fn failback_window(&self) -> Result<Option<FailbackWindow>, Corruption> {
         let hour = |name| Ok(self.dword(name)?.filter(|hour| *hour < 24));
         let (start, end) = (hour("FailbackWindowStart")?, hour("FailbackWindowEnd")?);
         Ok(start.zip(end).map(|(start, end)| FailbackWindow { start, end }))
     }
 
-    pub(super) fn dependencies(&self) -> Result<Expression<ResourceId>, Damage> {
+    pub(super) fn dependencies(&self) -> Result<Expression<ResourceId>, Corruption> {
         let text = self.text(keys::DEPENDS_ON)?.unwrap_or_default();
-        let damage = || self.damage(&format!("has \"{text}\" in {}", keys::DEPENDS_ON));
-        let expression = dependency::parse(&text).map_err(|_| damage())?;
-        expression.try_map(|id| id.parse()).map_err(|_| damage())
+        let invalid = || self.corruption(&format!("has \"{text}\" in {}", keys::DEPENDS_ON));
+        let expression = dependency::parse(&text).map_err(|_| invalid())?;
+        expression.try_map(|id| id.parse()).map_err(|_| invalid())
     }
 }
 
 /// The default of a DWORD among the common properties.
-pub(super) fn default_number(of: ObjectKind, name: &str) -> u32 {
-    let row = property::find(property::table(of), name);
+pub(super) fn default_number(kind: ObjectKind, name: &str) -> u32 {
+    let row = property::find(property::table(kind), name);
     match row.map(property::default_value) {
         Some(Value::Dword(default)) => default,
-        _ => panic!("the property tables have no DWORD {name} of {of:?}"),
+        _ => panic!("the property tables have no DWORD {name} of {kind:?}"),
     }
 }
 
 /// Ids as the hive writes them.
-pub(super) trait IdText: Sized {
+pub(super) trait ParseId: Sized {
     fn from_text(text: &str) -> Option<Self>;
 }
 
-impl IdText for NodeId {
+impl ParseId for NodeId {
     fn from_text(text: &str) -> Option<NodeId> {
         text.parse().ok().map(NodeId)
     }
 }
 
-impl IdText for GroupId {
+impl ParseId for GroupId {
     fn from_text(text: &str) -> Option<GroupId> {
         text.parse().ok()
     }
 }
 
-impl IdText for ResourceId {
+impl ParseId for ResourceId {
     fn from_text(text: &str) -> Option<ResourceId> {
         text.parse().ok()
     }

@@ -1,6 +1,6 @@
 //! Which group starts after which: group sets, and the relations that are looked up from the provider's side (policies 11).
 
-use super::derive::{Damage, Source, forget_name, rename};
+use super::derive::{Corruption, KeyReader, index_name, unindex_name};
 use super::{Config, GroupConfig, GroupSetConfig};
 use api::keys;
 use imbl::{OrdMap, OrdSet};
@@ -15,122 +15,129 @@ use std::sync::Arc;
 pub(crate) struct GroupDependencies {
     pub(crate) set_of: OrdMap<GroupId, GroupSetId>,
     /// Groups that depend on a group.
-    pub(crate) of_group: OrdMap<GroupId, OrdSet<GroupId>>,
+    pub(crate) group_dependents: OrdMap<GroupId, OrdSet<GroupId>>,
     /// Groups that depend on a set.
-    pub(crate) groups_of_set: OrdMap<GroupSetId, OrdSet<GroupId>>,
+    pub(crate) set_dependent_groups: OrdMap<GroupSetId, OrdSet<GroupId>>,
     /// Sets that depend on a set.
-    pub(crate) sets_of_set: OrdMap<GroupSetId, OrdSet<GroupSetId>>,
+    pub(crate) set_dependent_sets: OrdMap<GroupSetId, OrdSet<GroupSetId>>,
     pub(crate) global: OrdSet<GroupSetId>,
 }
 
 impl GroupDependencies {
     /// No group and no set waits for anything.
     pub(crate) fn is_empty(&self) -> bool {
-        self.set_of.is_empty() && self.of_group.is_empty() && self.groups_of_set.is_empty() && self.global.is_empty()
+        self.set_of.is_empty()
+            && self.group_dependents.is_empty()
+            && self.set_dependent_groups.is_empty()
+            && self.global.is_empty()
     }
 
     /// Writes nothing for a group whose dependencies are what they were.
-    pub(super) fn change_group(&mut self, old: Option<&GroupConfig>, group: &GroupConfig) {
+    pub(super) fn update_group(&mut self, old: Option<&GroupConfig>, group: &GroupConfig) {
         let same = |old: &GroupConfig| old.depends_on == group.depends_on && old.depends_on_set == group.depends_on_set;
         if old.is_some_and(same) {
             return;
         }
         if let Some(old) = old {
-            self.forget_group(old);
+            self.unindex_group(old);
         }
-        self.learn_group(group);
+        self.index_group(group);
     }
 
-    fn learn_group(&mut self, group: &GroupConfig) {
+    fn index_group(&mut self, group: &GroupConfig) {
         for provider in &group.depends_on {
-            self.of_group.entry(*provider).or_default().insert(group.id);
+            self.group_dependents.entry(*provider).or_default().insert(group.id);
         }
         if let Some(set) = group.depends_on_set {
-            self.groups_of_set.entry(set).or_default().insert(group.id);
+            self.set_dependent_groups.entry(set).or_default().insert(group.id);
         }
     }
 
-    pub(super) fn forget_group(&mut self, group: &GroupConfig) {
+    pub(super) fn unindex_group(&mut self, group: &GroupConfig) {
         for provider in &group.depends_on {
-            forget(&mut self.of_group, provider, &group.id);
+            remove_dependent(&mut self.group_dependents, provider, &group.id);
         }
         if let Some(set) = &group.depends_on_set {
-            forget(&mut self.groups_of_set, set, &group.id);
+            remove_dependent(&mut self.set_dependent_groups, set, &group.id);
         }
     }
 
-    fn learn_set(&mut self, set: &GroupSetConfig) {
+    fn index_set(&mut self, set: &GroupSetConfig) {
         for group in &set.groups {
             self.set_of.insert(*group, set.id);
         }
         for provider in &set.depends_on {
-            self.sets_of_set.entry(*provider).or_default().insert(set.id);
+            self.set_dependent_sets.entry(*provider).or_default().insert(set.id);
         }
         if set.is_global {
             self.global.insert(set.id);
         }
     }
 
-    fn forget_set(&mut self, set: &GroupSetConfig) {
+    fn unindex_set(&mut self, set: &GroupSetConfig) {
         for group in &set.groups {
             if self.set_of.get(group) == Some(&set.id) {
                 self.set_of.remove(group);
             }
         }
         for provider in &set.depends_on {
-            forget(&mut self.sets_of_set, provider, &set.id);
+            remove_dependent(&mut self.set_dependent_sets, provider, &set.id);
         }
         self.global.remove(&set.id);
     }
 }
 
-fn forget<K: Ord + Clone, V: Ord + Clone>(dependents: &mut OrdMap<K, OrdSet<V>>, provider: &K, dependent: &V) {
-    if let Some(of_provider) = dependents.get_mut(provider) {
-        of_provider.remove(dependent);
-        if of_provider.is_empty() {
+fn remove_dependent<K: Ord + Clone, V: Ord + Clone>(
+    dependents: &mut OrdMap<K, OrdSet<V>>,
+    provider: &K,
+    dependent: &V,
+) {
+    if let Some(entry) = dependents.get_mut(provider) {
+        entry.remove(dependent);
+        if entry.is_empty() {
             dependents.remove(provider);
         }
     }
 }
 
 impl Config {
-    pub(super) fn derive_group_set(&mut self, id: GroupSetId, source: Option<Source<'_>>) -> Result<(), Damage> {
+    pub(super) fn derive_group_set(&mut self, id: GroupSetId, reader: Option<KeyReader<'_>>) -> Result<(), Corruption> {
         let old = self.group_sets.get(&id).cloned();
         if let Some(old) = &old {
-            self.group_dependencies.forget_set(old);
+            self.group_dependencies.unindex_set(old);
         }
         let old_name = old.map(|set| fold(&set.name));
-        let Some(source) = source else {
+        let Some(reader) = reader else {
             self.group_sets.remove(&id);
-            forget_name(&mut self.group_set_names, old_name, &id);
+            unindex_name(&mut self.group_set_names, old_name, &id);
             return Ok(());
         };
         let table = ObjectKind::GroupSet;
         let set = GroupSetConfig {
             id,
-            name: source.required_text(keys::NAME)?,
-            groups: source.ids(keys::CONTAINS)?.unwrap_or_default(),
-            depends_on: source.providers()?,
-            is_global: source.flag(table, "IsGlobal")?,
-            startup_count: limit::of_number(source.number(table, "StartupCount")?),
-            startup_delay_s: source.number(table, "StartupDelay")?,
-            startup_setting: source.number(table, "StartupSetting")?,
+            name: reader.required_text(keys::NAME)?,
+            groups: reader.ids(keys::CONTAINS)?.unwrap_or_default(),
+            depends_on: reader.providers()?,
+            is_global: reader.flag(table, "IsGlobal")?,
+            startup_count: limit::from_number(reader.number(table, "StartupCount")?),
+            startup_delay_s: reader.number(table, "StartupDelay")?,
+            startup_setting: reader.number(table, "StartupSetting")?,
         };
         if let Some(group) = set.groups.iter().find(|group| self.group_dependencies.set_of.contains_key(*group)) {
-            return Err(source.damage(&format!("has group {group}, which is in another set")));
+            return Err(reader.corruption(&format!("has group {group}, which is in another set")));
         }
-        rename(&mut self.group_set_names, old_name, &set.name, id, &source)?;
-        self.group_dependencies.learn_set(&set);
+        index_name(&mut self.group_set_names, old_name, &set.name, id, &reader)?;
+        self.group_dependencies.index_set(&set);
         self.group_sets.insert(id, Arc::new(set));
         Ok(())
     }
 
     /// Every group and set that stands in the start order exists.
-    pub(super) fn check_start_order(&self) -> Result<(), Damage> {
-        let missing = |name: &str| Err(Damage(format!("\"{name}\" depends on what is missing")));
+    pub(super) fn check_start_order(&self) -> Result<(), Corruption> {
+        let missing = |name: &str| Err(Corruption(format!("\"{name}\" depends on what is missing")));
         for group in self.groups.values() {
-            let there = group.depends_on.iter().all(|provider| self.groups.contains_key(provider));
-            if !there || group.depends_on_set.is_some_and(|set| !self.group_sets.contains_key(&set)) {
+            let providers_exist = group.depends_on.iter().all(|provider| self.groups.contains_key(provider));
+            if !providers_exist || group.depends_on_set.is_some_and(|set| !self.group_sets.contains_key(&set)) {
                 return missing(&group.name);
             }
         }
@@ -139,7 +146,7 @@ impl Config {
                 return missing(&set.name);
             }
             if !set.groups.iter().all(|group| self.groups.contains_key(group)) {
-                return Err(Damage(format!("Group set \"{}\" lists a group that is missing", set.name)));
+                return Err(Corruption(format!("Group set \"{}\" lists a group that is missing", set.name)));
             }
         }
         Ok(())
@@ -156,16 +163,16 @@ impl Config {
     }
 }
 
-impl Source<'_> {
-    pub(super) fn group_providers(&self) -> Result<Vec<GroupId>, Damage> {
+impl KeyReader<'_> {
+    pub(super) fn group_providers(&self) -> Result<Vec<GroupId>, Corruption> {
         self.providers()
     }
 
     /// The ids of an expression that joins with "and" only.
-    fn providers<T: FromStr>(&self) -> Result<Vec<T>, Damage> {
+    fn providers<T: FromStr>(&self) -> Result<Vec<T>, Corruption> {
         let text = self.text(keys::DEPENDS_ON)?.unwrap_or_default();
-        let damage = || self.damage(&format!("has \"{text}\" in {}", keys::DEPENDS_ON));
-        let names = dependency::parse_all(&text, "provider").map_err(|_| damage())?;
-        names.iter().map(|id| id.parse().map_err(|_| damage())).collect()
+        let invalid = || self.corruption(&format!("has \"{text}\" in {}", keys::DEPENDS_ON));
+        let names = dependency::parse_all(&text, "provider").map_err(|_| invalid())?;
+        names.iter().map(|id| id.parse().map_err(|_| invalid())).collect()
     }
 }

@@ -6,18 +6,18 @@
 pub(crate) mod derive;
 mod derive_network;
 mod derive_placement;
-mod distances;
 mod group_dependencies;
-mod numbers;
+mod lease_lengths;
+mod numeric_properties;
 mod resolve;
 pub mod topology;
 mod versions;
 
-pub use derive::Damage;
-pub use distances::{LeasesByDistance, WITNESS_LATENCY_MS_MAX};
+pub use derive::Corruption;
 pub(crate) use group_dependencies::GroupDependencies;
-pub(crate) use model::name::{cut, shorten};
-pub(crate) use numbers::{Acts, acts};
+pub use lease_lengths::{LeasesByDistance, WITNESS_LATENCY_MS_MAX};
+pub(crate) use model::name::{shorten, truncate};
+pub(crate) use numeric_properties::{TakesEffect, effect_timing};
 
 use imbl::{OrdMap, OrdSet};
 use model::dependency::Expression;
@@ -54,9 +54,9 @@ pub struct Config {
     pub(crate) network_names: OrdMap<Folded, NetworkId>,
     pub(crate) interface_names: OrdMap<Folded, NetInterfaceId>,
     /// The one interface that a node has in a network.
-    pub(crate) interface_at: OrdMap<(NetworkId, NodeId), NetInterfaceId>,
+    pub(crate) interface_index: OrdMap<(NetworkId, NodeId), NetInterfaceId>,
     /// The rules that name a group, enabled or not; no entry for a group that none names.
-    pub(crate) rules_of: OrdMap<GroupId, OrdSet<Folded>>,
+    pub(crate) rules_by_group: OrdMap<GroupId, OrdSet<Folded>>,
     /// The groups that have a string in their AntiAffinityClassNames.
     pub(crate) anti_affinity: OrdMap<Folded, OrdSet<GroupId>>,
     /// What the resources of a group demand of its owner; no entry for a group that any node can run.
@@ -113,7 +113,7 @@ pub struct ClusterConfig {
     /// What votes beside the nodes (policies 14).
     pub witness: Option<WitnessConfig>,
     /// How many places for a witness the cluster has had.
-    pub witness_places: u16,
+    pub witness_location_count: u16,
     /// Of one request, as the leader has measured it; 0 if leases need not allow for it.
     pub witness_latency_ms: u32,
     /// FixQuorum: the cluster runs without a majority of its votes.
@@ -306,7 +306,7 @@ pub struct FaultDomainConfig {
 }
 
 /// CLUSTER_NETWORK_ROLE: what nodes say to each other.
-pub(crate) const INTERNAL: u32 = 1;
+pub(crate) const ROLE_INTERNAL: u32 = 1;
 
 /// `Networks\<guid>`: what one subnet of the nodes is to the cluster (policies 16).
 #[derive(Clone, PartialEq, Debug)]
@@ -323,7 +323,7 @@ pub struct NetworkConfig {
 impl NetworkConfig {
     /// Nodes may speak to each other over it.
     pub fn is_internal(&self) -> bool {
-        self.role & INTERNAL != 0
+        self.role & ROLE_INTERNAL != 0
     }
 }
 
@@ -339,7 +339,7 @@ pub struct NetInterfaceConfig {
 }
 
 impl Needs {
-    pub fn is_nothing(&self) -> bool {
+    pub fn is_zero(&self) -> bool {
         *self == Needs::default()
     }
 }

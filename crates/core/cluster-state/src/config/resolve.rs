@@ -7,7 +7,7 @@ use api::keys::Object;
 use model::ObjectKind;
 use model::fold::Probe;
 use model::{FaultDomainId, GroupId, GroupSetId, NetInterfaceId, NetworkId, NodeId, Refused, ResourceId, Win32Code};
-use model::{near_name, say};
+use model::{message, near_name};
 use std::sync::Arc;
 
 impl State {
@@ -145,7 +145,7 @@ fn not_found<'a>(
     known: impl Iterator<Item = &'a str>,
     next: &str,
 ) -> Refused {
-    let suggestion = near_name(name, known).map(|near| say!(DidYouMean { near }));
-    let message = say!(NoSuchObject { kind, name: shorten(name), suggestion });
+    let suggestion = near_name(name, known).map(|near| message!(DidYouMean { near }));
+    let message = message!(NoSuchObject { kind, name: shorten(name), suggestion });
     Refused::new(code, message).next(next)
 }

@@ -4,7 +4,7 @@
 //! configuration (persistent state, the pause flag) they ask `config` to write it.
 //!
 //! One rule stands above all others, **R0** of decision 0002: the owner of a group changes only while nothing of the group
-//! can be running, or through the end of its owner's incarnation. [`ResourceRuntime::residue`] is how the state knows
+//! can be running, or through the end of its owner's incarnation. [`ResourceRuntime::may_be_running`] is how the state knows
 //! what can be running; `relocate::change_owner` is the only writer of an owner and checks it.
 //!
 //! Start reading at [`reconcile`]: every request, report and timer only changes what is wanted or known, marks the group
@@ -14,76 +14,47 @@
 
 pub mod explain;
 pub mod placement;
-pub mod recovery;
-pub mod resource_steps;
-pub mod waiting;
 
-mod cause;
-mod checkpoints;
-mod cluster_start;
-pub mod comparison;
-mod course;
-mod described;
-mod drained;
-mod failback;
-mod failures;
-mod group_dependencies;
-mod groups;
-mod hand_over;
-mod hooks;
-mod locked;
-mod maintenance;
-mod members;
-mod migration;
-mod missing_volumes;
-mod moves;
-mod networks;
-mod nodes;
-mod notices;
-mod occupancy;
-mod pace;
-mod preempt;
-mod quarantine;
-mod reach;
+pub mod cluster;
+mod config_hooks;
+mod events;
+pub mod groups;
+mod mutation;
+pub(crate) mod networks;
+pub(crate) mod nodes;
 mod reconcile;
-mod relocate;
-mod remains;
-mod reports;
-mod resources;
-mod rest;
-mod resume;
-mod roster;
-mod shut_down;
+pub mod resources;
+mod state_notifications;
+mod steady_state;
+pub(crate) mod storage;
 mod timers;
-mod unreached;
-mod write;
 
 use crate::command::Adapter;
 use crate::config::Config;
 use bytes::Bytes;
-use cluster_start::StartKind;
-pub(crate) use cluster_start::StartOptions;
-pub use cluster_start::{StartStage, Starting, Startup};
-pub use comparison::{Comparison, Digest};
-pub use course::{Course, Phase};
-pub use drained::{Drain, DrainStatus};
-pub use failback::Failback;
-pub(crate) use group_dependencies::Provision;
-pub use group_dependencies::{GroupSetRuntime, Provider, ProviderWait, Readiness};
-pub use hand_over::{HAND_OVER_MS_MAX, OwnLease};
+pub use cluster::comparison::{Comparison, Digest};
+use cluster::startup::StartKind;
+pub(crate) use cluster::startup::StartOptions;
+pub use cluster::startup::{StartStage, Starting, Startup};
+pub(crate) use groups::dependencies::ProviderIndex;
+pub use groups::dependencies::{GroupSetRuntime, Provider, ProviderWait, Readiness};
+pub use groups::failback::Failback;
+pub use groups::failover_phases::{Phase, PhaseTimes};
+pub use groups::leftovers::LeftoverWait;
+pub use groups::live_migration::{Migration, MigrationStage};
 use imbl::{OrdMap, OrdSet, Vector};
-pub use migration::{Migration, MigrationStage};
 use model::Message;
 use model::flags::MoveFlags;
 use model::{
     Attempt, ClusterTime, Epoch, GroupId, GroupSetId, GroupState, Incarnation, LocalTime, NetInterfaceId, NodeId,
     NodeState, ResourceId, ResourceState, WallTime,
 };
-pub use pace::Pace;
-pub use preempt::Preemption;
-pub use quarantine::Quarantine;
-pub use remains::Remains;
-pub(crate) use roster::{Roster, call_roll};
+pub use nodes::drain::{Drain, DrainStatus};
+pub use nodes::hand_over::{HAND_OVER_MS_MAX, HandOverLease};
+pub use nodes::quarantine::Quarantine;
+pub use placement::preemption::Preemption;
+pub(crate) use placement::roster::{Roster, build_roster};
+pub use resources::durations::Durations;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -117,7 +88,7 @@ pub struct Runtime {
     /// Groups on a node that cannot run them. Derived.
     pub(crate) parked: OrdSet<GroupId>,
     /// What groups offer to those that start after them, and which groups wait. Derived.
-    pub(crate) provision: Provision,
+    pub(crate) providers: ProviderIndex,
     /// Groups with a queued move. Derived.
     pub(crate) queued: OrdSet<GroupId>,
     /// Groups that have a part in the start of the cluster, by stage, then those of higher priority first. Derived.
@@ -125,7 +96,7 @@ pub struct Runtime {
     /// Groups that wait for their failback window. Derived.
     pub(crate) window_waits: OrdSet<GroupId>,
     /// What groups take of nodes. Derived.
-    pub(crate) occupancy: occupancy::Occupancy,
+    pub(crate) occupancy: placement::occupancy::Occupancy,
 }
 
 /// A moment at which a decision is due.
@@ -142,7 +113,7 @@ pub enum Timer {
     /// The lease length before the present one can no longer be running (0002 leases, L*).
     LeaseLength,
     /// The same for the lease of one incarnation, or its hand-over ends by itself (leases 12, 17).
-    OwnLease(NodeId),
+    HandOverLease(NodeId),
     /// The node's quarantine is over (policies 13).
     Quarantine(NodeId),
     /// Groups have waited for their preferred nodes long enough (policies 7.10).
@@ -154,13 +125,13 @@ pub enum Timer {
     /// The leader's clock shows a full hour: failback windows begin (policies 7.6).
     LocalHour,
     /// `terminate` has had its time on the node that the group has left (policies 22.1).
-    Remains(GroupId),
+    LeftoverWait(GroupId),
 }
 
 /// The longest L now, and the longest one before while it may still be running (0002 leases, words).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct LeaseLengths {
-    pub present_ms: u64,
+    pub current_ms: u64,
     pub earlier: Option<EarlierLease>,
 }
 
@@ -174,7 +145,7 @@ pub struct EarlierLease {
 impl LeaseLengths {
     /// L*: the longest lease that may still be running.
     pub fn longest_ms(&self) -> u64 {
-        self.earlier.map_or(self.present_ms, |earlier| earlier.length_ms.max(self.present_ms))
+        self.earlier.map_or(self.current_ms, |earlier| earlier.length_ms.max(self.current_ms))
     }
 }
 
@@ -189,7 +160,7 @@ pub struct NodeRuntime {
     pub version: String,
     pub pid: u32,
     /// While its service hands over to a newer one, and for a while after that (leases 12).
-    pub own_lease: Option<OwnLease>,
+    pub hand_over_lease: Option<HandOverLease>,
     /// The latest drain of the node, until it is resumed (policies 12).
     pub drain: Option<Drain>,
     /// The status AvoidPlacement: taken only when no other node is left (policies 9.21). Set by a drain that asks for it until
@@ -200,11 +171,11 @@ pub struct NodeRuntime {
     /// It stops because the whole cluster does (policies 12.35).
     pub shut_down: bool,
     /// When its lives ended without having been stopped, oldest first (policies 13).
-    pub unclean: Vector<ClusterTime>,
+    pub unclean_exits: Vector<ClusterTime>,
     /// What its active life has said of its adapters; `None` before that (policies 16).
     pub adapters: Option<Vec<Adapter>>,
     /// Interfaces of other nodes that do not answer it, although those nodes do over another network.
-    pub unreached: BTreeSet<NetInterfaceId>,
+    pub unreachable_interfaces: BTreeSet<NetInterfaceId>,
     /// Disks of shared volumes that it does not have, each with the reason (policies 17.6).
     pub missing_volumes: BTreeMap<ResourceId, String>,
     /// It may not join (policies 13).
@@ -233,7 +204,7 @@ pub struct GroupRuntime {
     /// group (see [`waiting`]) does not hold it back any more.
     pub started: bool,
     /// What may be left of it on a node whose life has ended (policies 22).
-    pub remains: Option<Remains>,
+    pub leftover_wait: Option<LeftoverWait>,
     /// What it waits for before it starts (policies 11).
     pub provider_wait: Option<ProviderWait>,
     /// Its part in the start of the cluster, until it is online or has failed (policies 8.10).
@@ -247,7 +218,7 @@ pub struct GroupRuntime {
     /// When the group failed over because a resource failed, oldest first (policies 6).
     pub failovers: Vector<ClusterTime>,
     /// The phases of the failover or move after which it is not Online yet.
-    pub course: Course,
+    pub phase_times: PhaseTimes,
     /// As last computed, to see changes.
     pub state: GroupState,
     pub state_sequence: u64,
@@ -331,7 +302,7 @@ pub struct ResourceRuntime {
     /// The epoch of the group when `attempt` was started.
     pub epoch: Epoch,
     /// Something of `attempt` may be running on the group's owner. The owner cannot change while this is so (leases R0).
-    pub residue: bool,
+    pub may_be_running: bool,
     /// Terminate what is left instead of stopping it in order.
     pub terminating: bool,
     /// Latest report taken of this attempt; 0 before the first.
@@ -347,7 +318,7 @@ pub struct ResourceRuntime {
     pub hold: Option<Hold>,
     /// What was last asked for without changing the persistent state, where it differs from that: while the group stays
     /// with its owner (policies 10, DO_NOT_UPDATE_PERSISTENT_STATE).
-    pub asked: Option<bool>,
+    pub requested_online: Option<bool>,
     /// Its type has locked it: it is not operated on while the attempt lasts (policies 10, locked mode).
     pub locked: bool,
     /// Ended at once when it is to stop (policies 10, FORCE_WITH_TERMINATION).
@@ -356,7 +327,7 @@ pub struct ResourceRuntime {
     pub status_code: u32,
     pub status_text: Option<Message>,
     /// How long it takes.
-    pub pace: Pace,
+    pub durations: Durations,
 }
 
 /// When a resource that is wanted online may be started.
@@ -369,7 +340,7 @@ pub enum Recovery {
     /// It failed for good; RetryPeriodOnFailure brings a new attempt with a fresh budget (policies 5.4).
     RetryAt(ClusterTime),
     /// It failed for good; only a request starts it again.
-    Stays,
+    StayFailed,
     /// It failed while in maintenance mode; recovery begins when the mode is cleared.
     AfterMaintenance,
 }
@@ -378,7 +349,7 @@ impl Recovery {
     pub fn due(self) -> Option<ClusterTime> {
         match self {
             Recovery::RestartAt(at) | Recovery::RetryAt(at) => Some(at),
-            Recovery::Free | Recovery::Stays | Recovery::AfterMaintenance => None,
+            Recovery::Free | Recovery::StayFailed | Recovery::AfterMaintenance => None,
         }
     }
 }
@@ -412,14 +383,14 @@ impl Runtime {
             if let Some(at) = group.provider_wait.and_then(|wait| wait.until) {
                 self.timers.insert((at, Timer::ProviderWait(id)));
             }
-            if let Some(at) = group.remains.and_then(|remains| remains.until) {
-                self.timers.insert((at, Timer::Remains(id)));
+            if let Some(at) = group.leftover_wait.and_then(|leftover_wait| leftover_wait.until) {
+                self.timers.insert((at, Timer::LeftoverWait(id)));
             }
             if group.queued.is_some() {
                 self.queued.insert(id);
             }
             if let Some(starting) = group.starting {
-                self.starting.insert(starting.place(id));
+                self.starting.insert(starting.index_key(id));
                 self.timers.extend(starting.due().map(|at| (at, Timer::StartDelay(id))));
             }
             if group.failback.is_some_and(Failback::waits_for_window) {
@@ -440,8 +411,8 @@ impl Runtime {
             }
         }
         for (&id, node) in &self.nodes {
-            if let Some(own) = node.own_lease {
-                self.timers.insert((own.until, Timer::OwnLease(id)));
+            if let Some(own) = node.hand_over_lease {
+                self.timers.insert((own.until, Timer::HandOverLease(id)));
             }
         }
         for (&id, set) in &self.group_sets {
@@ -449,7 +420,7 @@ impl Runtime {
                 self.timers.insert((at, Timer::SetReady(id)));
             }
         }
-        self.provision = Provision::derive(config, &self.groups);
+        self.providers = ProviderIndex::derive(config, &self.groups);
         if let Some(earlier) = self.lease.earlier {
             self.timers.insert((earlier.until, Timer::LeaseLength));
         }

@@ -4,19 +4,19 @@
 //! and the difference decides the next step, whatever happened before. A step never finishes at once what takes time, so a
 //! group comes to rest after a few rounds and is taken up again by the next report, request or timer.
 
-use super::cause::{name_of_group, name_of_node, name_of_resource};
-use super::resource_steps::{self, Member, Steps};
+use super::events::{name_of_group, name_of_node, name_of_resource};
+use super::resources::dependency_order::{self, Member, Steps};
 use super::{Hold, Recovery};
 use crate::apply::Apply;
 use crate::outcome::{Level, ObjectKind, Subject};
 use crate::state::State;
 use model::dependency::Expression;
-use model::{Attempt, ClusterTime, GroupId, GroupState, ResourceId, ResourceState, limit, say};
+use model::{Attempt, ClusterTime, GroupId, GroupState, ResourceId, ResourceState, limit, message};
 
 impl Apply<'_> {
     /// Reconciles the groups marked dirty, and those that may start because of it.
     pub(crate) fn reconcile_dirty(&mut self) {
-        self.offers_before_reconciling();
+        self.downgrade_dirty_providers();
         self.reconcile_marked();
         while self.advance_start() {
             self.reconcile_marked();
@@ -27,7 +27,7 @@ impl Apply<'_> {
         loop {
             while let Some(group) = self.dirty.pop_first() {
                 if self.state.config.groups.contains_key(&group) {
-                    self.restake(group);
+                    self.update_allocation(group);
                     self.reconcile(group);
                 }
                 // Its own changes marked it again.
@@ -38,12 +38,12 @@ impl Apply<'_> {
             }
             self.dirty.extend(self.state.runtime.queued.iter().copied());
         }
-        self.end_drains();
+        self.finish_drains();
     }
 
     fn reconcile(&mut self, group: GroupId) {
-        match self.state.rests(group) {
-            true if cfg!(debug_assertions) => self.insist_on_rest(group),
+        match self.state.is_steady(group) {
+            true if cfg!(debug_assertions) => self.assert_steady(group),
             true => {}
             false => self.reconcile_in_steps(group),
         }
@@ -51,8 +51,8 @@ impl Apply<'_> {
 
     pub(super) fn reconcile_in_steps(&mut self, group: GroupId) {
         loop {
-            let went_on = self.end_holds(group) || self.mind_plans(group);
-            if went_on || self.settle_owner(group) || self.mind_failback(group) {
+            let progressed = self.end_holds(group) || self.advance_operations(group);
+            if progressed || self.settle_owner(group) || self.advance_failback(group) {
                 continue;
             }
             let steps = self.state.plan_group(group);
@@ -69,25 +69,25 @@ impl Apply<'_> {
                 self.start(resource);
             }
         }
-        let facts = self.state.group(group);
-        let (arrives, may_have_come_to_rest) = (facts.arrival.is_some(), facts.started || facts.settled);
+        let runtime = self.state.group(group);
+        let (arrives, may_have_stopped) = (runtime.arrival.is_some(), runtime.started || runtime.settled);
         if arrives {
             self.end_arrival(group);
         }
-        if may_have_come_to_rest {
-            self.note_rest(group);
+        if may_have_stopped {
+            self.reset_if_stopped(group);
         }
-        self.note_provider_wait(group);
-        self.end_begun(group);
+        self.update_provider_wait(group);
+        self.finish_group_start(group);
         self.refresh_group_state(group);
         if !self.state.config.group_dependencies.is_empty() {
-            self.refresh_offer(group);
+            self.refresh_provider_status(group);
         }
     }
 
     /// A group that was started, or is to be: if nothing of it runs and nothing is wanted, it has yet to be started again.
-    fn note_rest(&mut self, group: GroupId) {
-        if !self.state.group_has_residue(group) && !self.state.group_wanted(group) {
+    fn reset_if_stopped(&mut self, group: GroupId) {
+        if !self.state.group_may_be_running(group) && !self.state.group_desired_online(group) {
             self.change_group(group, |group| {
                 group.started = false;
                 group.settled = false;
@@ -96,14 +96,14 @@ impl Apply<'_> {
     }
 
     /// Goes on with what is under way with the group, or is to be. One look says of most groups that there is nothing.
-    fn mind_plans(&mut self, group: GroupId) -> bool {
-        let facts = self.state.group(group);
-        let (moves, queued) = (facts.moving.is_some(), facts.queued.is_some());
-        let (makes_room, starts) = (facts.preempted_by.is_some(), facts.starting.is_some());
-        let drained = self.state.draining(facts.owner).is_some();
+    fn advance_operations(&mut self, group: GroupId) -> bool {
+        let runtime = self.state.group(group);
+        let (moves, queued) = (runtime.moving.is_some(), runtime.queued.is_some());
+        let (is_preempted, starts) = (runtime.preempted_by.is_some(), runtime.starting.is_some());
+        let drained = self.state.draining(runtime.owner).is_some();
         (moves && self.finish_move(group))
-            || (makes_room && self.mind_preemption(group))
-            || (starts && self.mind_start(group))
+            || (is_preempted && self.advance_preemption(group))
+            || (starts && self.advance_group_start(group))
             || (drained && self.drain_group(group))
             || (queued && self.try_queued_move(group))
     }
@@ -112,7 +112,7 @@ impl Apply<'_> {
     fn end_holds(&mut self, group: GroupId) -> bool {
         let ends = |id: &ResourceId| {
             let resource = self.state.resource(*id);
-            resource.hold == Some(Hold::Restarting) && !resource.residue
+            resource.hold == Some(Hold::Restarting) && !resource.may_be_running
         };
         let ended: Vec<ResourceId> = self.state.resources_of(group).iter().copied().filter(ends).collect();
         for id in &ended {
@@ -123,7 +123,7 @@ impl Apply<'_> {
 
     /// A new attempt. From here on something of it may be running on the owner.
     fn start(&mut self, id: ResourceId) {
-        let pending_until = self.state.pending_limit(id);
+        let pending_until = self.state.pending_deadline(id);
         let group = self.state.config.resource(id).group;
         let epoch = self.state.group(group).epoch;
         if !self.state.group(group).started {
@@ -133,7 +133,7 @@ impl Apply<'_> {
             resource.state = ResourceState::OnlinePending;
             resource.attempt = Attempt(resource.attempt.0 + 1);
             resource.epoch = epoch;
-            resource.residue = true;
+            resource.may_be_running = true;
             resource.terminating = false;
             resource.locked = false;
             resource.force_stop = false;
@@ -148,7 +148,7 @@ impl Apply<'_> {
 
     /// What is online is stopped in order; a start that is not finished cannot be, and is ended.
     fn stop(&mut self, id: ResourceId) {
-        let pending_until = self.state.pending_limit(id);
+        let pending_until = self.state.pending_deadline(id);
         self.change_resource(id, |resource| {
             resource.terminating = resource.state == ResourceState::OnlinePending || resource.force_stop;
             resource.state = ResourceState::OfflinePending;
@@ -164,21 +164,21 @@ impl Apply<'_> {
         self.change_group(group, |group| group.state = state);
         let (name, owner) = (name_of_group(self.state, group), name_of_node(self.state, self.state.group(group).owner));
         let (level, text) = match state {
-            GroupState::Online => (Level::Information, say!(GroupIsOnline { group: name, owner })),
-            GroupState::Offline => (Level::Information, say!(GroupIsOffline { group: name })),
-            GroupState::PartialOnline => (Level::Information, say!(GroupIsPartialOnline { group: name, owner })),
-            GroupState::Failed => match self.state.failed_for_good(group) {
+            GroupState::Online => (Level::Information, message!(GroupIsOnline { group: name, owner })),
+            GroupState::Offline => (Level::Information, message!(GroupIsOffline { group: name })),
+            GroupState::PartialOnline => (Level::Information, message!(GroupIsPartialOnline { group: name, owner })),
+            GroupState::Failed => match self.state.permanently_failed(group) {
                 Some(id) => {
                     let resource = name_of_resource(self.state, id);
-                    (Level::Error, say!(GroupIsFailed { group: name, owner, resource }))
+                    (Level::Error, message!(GroupIsFailed { group: name, owner, resource }))
                 }
                 None => return,
             },
             GroupState::Pending | GroupState::Unknown => return,
         };
-        let phases = if state == GroupState::Online { self.end_course(group) } else { Vec::new() };
+        let phases = if state == GroupState::Online { self.finish_timing(group) } else { Vec::new() };
         let subject = Subject { kind: ObjectKind::Group, id: group.to_string(), name: name.name };
-        self.record_course(level, subject, "", text, Vec::new(), phases);
+        self.record_with_phases(level, subject, "", text, Vec::new(), phases);
     }
 }
 
@@ -191,27 +191,29 @@ impl State {
         let may_run = stays && runtime.preempted_by.is_none() && !config.deleting;
         let nothing = Expression::default();
         let members = self.members_of(config).map(|member| {
-            let resource = member.facts;
-            let wanted = may_run && member.wanted_online && resource.hold.is_none();
+            let resource = member.runtime;
+            let desired = may_run && member.desired_online && resource.hold.is_none();
             Member {
                 id: member.config.id,
                 state: resource.state,
-                residue: resource.residue,
-                to_terminate: resource.state == ResourceState::Failed && resource.residue && !resource.terminating,
-                wanted,
-                startable: wanted
+                may_be_running: resource.may_be_running,
+                to_terminate: resource.state == ResourceState::Failed
+                    && resource.may_be_running
+                    && !resource.terminating,
+                desired,
+                startable: desired
                     && may_start
                     && resource.recovery == Recovery::Free
                     && member.config.unsuitable(runtime.owner).is_none(),
-                needs: if self.broken.ignore_dependencies { &nothing } else { &member.config.dependencies },
+                needs: if self.injected_faults.ignore_dependencies { &nothing } else { &member.config.dependencies },
             }
         });
         let members: Vec<Member<'_>> = members.collect();
-        resource_steps::plan_steps(&members)
+        dependency_order::plan_steps(&members)
     }
 
     /// A failed resource that is not about to be started again.
-    fn failed_for_good(&self, group: GroupId) -> Option<ResourceId> {
+    fn permanently_failed(&self, group: GroupId) -> Option<ResourceId> {
         let moving = self.group(group).moving.is_some();
         self.resources_of(group).iter().copied().find(|id| {
             let resource = self.resource(*id);
@@ -221,8 +223,8 @@ impl State {
     }
 
     /// When the silence that begins now has lasted too long (policies 3).
-    pub(super) fn pending_limit(&self, resource: ResourceId) -> Option<ClusterTime> {
+    pub(super) fn pending_deadline(&self, resource: ResourceId) -> Option<ClusterTime> {
         let timeout_ms = self.config.resource(resource).pending_timeout_ms;
-        limit::of_number(timeout_ms).map(|timeout_ms| self.time.plus_ms(timeout_ms.into()))
+        limit::from_number(timeout_ms).map(|timeout_ms| self.time.plus_ms(timeout_ms.into()))
     }
 }

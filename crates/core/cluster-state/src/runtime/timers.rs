@@ -1,12 +1,12 @@
 //! What is due. A timer stands in the index exactly as long as its object's field does, so whatever is taken out here is meant.
 
-use super::cause::{in_words, name_of_resource};
-use super::failures::Seen;
+use super::events::{duration, name_of_resource};
+use super::resources::failures::ObservedFailure;
 use super::{Recovery, Timer};
 use crate::apply::Apply;
 use crate::outcome::Level;
 use imbl::Vector;
-use model::{ResourceId, ResourceState, say};
+use model::{ResourceId, ResourceState, message};
 
 impl Apply<'_> {
     /// Fires every timer that is due at the time of the entry, in order.
@@ -20,17 +20,17 @@ impl Apply<'_> {
                 Timer::Recovery(resource) => self.recovery_due(resource),
                 Timer::ProviderWait(group) => self.provider_wait_due(group),
                 Timer::SetReady(set) => self.set_ready_due(set),
-                Timer::Quarantine(node) => self.quarantine_over(node),
+                Timer::Quarantine(node) => self.quarantine_expired(node),
                 Timer::LeaseLength => {
                     self.state.runtime.lease.earlier = None;
                     self.state.runtime.timers.remove(&(at, timer));
                 }
-                Timer::OwnLease(node) => self.own_lease_due(node),
-                Timer::PreferredWait => self.preferred_wait_over(),
-                Timer::StartLevel => self.level_wait_over(),
-                Timer::StartDelay(group) => self.start_delay_over(group),
-                Timer::LocalHour => self.local_hour_began(),
-                Timer::Remains(group) => self.remains_due(group),
+                Timer::HandOverLease(node) => self.hand_over_lease_due(node),
+                Timer::PreferredWait => self.preferred_wait_expired(),
+                Timer::StartLevel => self.level_wait_expired(),
+                Timer::StartDelay(group) => self.start_delay_expired(group),
+                Timer::LocalHour => self.handle_full_hour(),
+                Timer::LeftoverWait(group) => self.leftover_wait_expired(group),
             }
             debug_assert!(!self.state.runtime.timers.contains(&(at, timer)), "{timer:?} was not ended by firing");
         }
@@ -38,15 +38,15 @@ impl Apply<'_> {
 
     /// Silence has lasted too long: the attempt is terminated (policies 3).
     fn pending_expired(&mut self, id: ResourceId) {
-        let limit = in_words(u64::from(self.state.config.resource(id).pending_timeout_ms));
+        let limit = duration(u64::from(self.state.config.resource(id).pending_timeout_ms));
         let online = self.state.resource(id).state == ResourceState::OnlinePending;
-        let doing = if online { say!(GoingOnline) } else { say!(GoingOffline) };
-        let message = say!(ReportedNothing { limit, doing });
-        let seen = Seen { gone: false, code: 0, message };
+        let doing = if online { message!(GoingOnline) } else { message!(GoingOffline) };
+        let message = message!(ReportedNothing { limit, doing });
+        let failure = ObservedFailure { gone: false, code: 0, message };
         if online {
-            self.resource_failed(id, seen);
+            self.resource_failed(id, failure);
         } else {
-            self.failed_to_stop(id, seen);
+            self.failed_to_stop(id, failure);
         }
     }
 
@@ -59,9 +59,9 @@ impl Apply<'_> {
             }
         });
         if retry {
-            let period = in_words(self.state.config.resource(id).retry_period_ms.unwrap_or_default().into());
+            let period = duration(self.state.config.resource(id).retry_period_ms.unwrap_or_default().into());
             let name = name_of_resource(self.state, id);
-            let text = say!(ResourceIsTriedAgain { resource: name, period });
+            let text = message!(ResourceIsTriedAgain { resource: name, period });
             self.record_resource(Level::Information, id, "policies 5.4", text, Vec::new());
         }
     }

@@ -1,11 +1,11 @@
 //! A state in which commands come and go without end stays as large as it is.
 
 use cluster_state::State;
-use cluster_state::answers::AnswersKept;
 use cluster_state::command::{
     Command, Entry, Form, GroupCommand, LogCommand, PropertyChange, PropertyScope, RegistryCommand, ReportAges,
     ReportStatus, Reports, ResourceCommand, ResourceReport,
 };
+use cluster_state::dedup::DedupLimits;
 use cluster_state::outcome::Demand;
 use model::{
     ClusterTime, GroupId, Guid, Incarnation, NodeId, RequestId, ResourceId, ResourceState, Value, Version, WallTime,
@@ -22,7 +22,7 @@ impl Cluster {
     /// Three nodes that are up, and groups that are online.
     fn new(version: Version) -> Cluster {
         let mut cluster = Cluster { state: State::empty() };
-        cluster.state.keep_answers(AnswersKept { whole: 100, in_a_period: 100 });
+        cluster.state.set_dedup_limits(DedupLimits { full_replies: 100, outcomes_per_period: 100 });
         cluster.apply(LogCommand::Form(Form { version, ..form(3) }));
         (1..=3).for_each(|node| cluster.apply(join(node)));
         for number in 0..GROUPS {
@@ -57,7 +57,7 @@ impl Cluster {
             wall: WallTime(1_767_225_600_000 + index * 15),
             zone_offset_s: 0,
             request: Some(RequestId(index.into())),
-            asked_ms_ago: 0,
+            request_age_ms: 0,
             reason: None,
             requester: None,
             command,
@@ -69,7 +69,7 @@ impl Cluster {
 
     fn next_report(&self) -> Option<LogCommand> {
         self.state.config().resources.values().find_map(|config| {
-            let (owner, wanted) = self.state.wanted_for(config.id)?;
+            let (owner, wanted) = self.state.assignment_for(config.id)?;
             let runtime = self.state.resource_runtime(config.id)?;
             let status = match (wanted.demand, runtime.state) {
                 (Demand::Run, ResourceState::OnlinePending) => ReportStatus::Online,
@@ -94,7 +94,7 @@ impl Cluster {
     }
 
     /// Moves, restarts, failures, properties and values in turn.
-    fn mixed(&mut self, number: u64) {
+    fn apply_mixed(&mut self, number: u64) {
         let (group, resource) = (format!("g{}", number % GROUPS), format!("r{}", number % GROUPS));
         let text = Value::Sz(format!("words {:06}", number));
         self.apply(match number / GROUPS % 5 {
@@ -127,14 +127,14 @@ fn guid(number: u64) -> Guid {
 }
 
 #[test]
-fn mixed_commands_leave_nothing_behind() {
+fn state_size_is_bounded_under_mixed_commands() {
     for version in [Version::FIRST, Version::SECOND] {
         let mut cluster = Cluster::new(version);
         cluster.apply(Command::Registry(RegistryCommand::CreateKey { path: "App".into() }));
         // So many that the oldest events and answers have been forgotten.
-        (0..4_000).for_each(|number| cluster.mixed(number));
+        (0..4_000).for_each(|number| cluster.apply_mixed(number));
         let before = cluster.size();
-        (4_000..8_000).for_each(|number| cluster.mixed(number));
+        (4_000..8_000).for_each(|number| cluster.apply_mixed(number));
         let after = cluster.size();
         assert!(after < before + before / 50, "at level {version} the state grew from {before} to {after} characters");
     }

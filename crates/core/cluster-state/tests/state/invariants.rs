@@ -10,21 +10,21 @@ use std::collections::BTreeSet;
 
 pub(crate) fn check(before: &State, entry: &Entry, outcome: &Outcome, after: &State) {
     owners_change_only_by_r0(before, &entry.command, after);
-    epochs_count_owners(before, after);
-    attempts_stay_where_they_are(before, after);
+    owner_change_increases_epoch(before, after);
+    attempts_never_change_node(before, after);
     attempts_are_started_once(before, after);
-    residue_is_where_the_state_says(after);
-    failed_resources_end_after_their_dependents(after);
+    residue_matches_resource_state(after);
+    failed_resources_stop_after_dependents(after);
     only_active_owners_run_anything(after);
-    enforced_classes_let_nobody_in(before, after);
-    parked_groups_have_nowhere_to_go(after);
+    enforced_anti_affinity_holds(before, after);
+    parked_groups_have_no_eligible_node(after);
     dependents_run_on_providers(after);
     nothing_runs_in_a_parked_group(after);
-    waits_are_for_what_is_there(after);
-    timers_are_those_of_the_objects(after);
-    groups_start_after_what_they_depend_on(before, after);
-    wanted_is_touched(before, outcome, after);
-    refusals_change_nothing_that_runs(before, outcome, after);
+    awaited_providers_exist(after);
+    next_due_matches_object_timers(after);
+    groups_start_after_providers(before, after);
+    changed_resources_are_touched(before, outcome, after);
+    refusals_leave_resources_unchanged(before, outcome, after);
     events_are_in_the_catalogue(before, after);
 }
 
@@ -34,7 +34,7 @@ fn owners_change_only_by_r0(before: &State, command: &LogCommand, after: &State)
         LogCommand::Member(
             MemberCommand::Down { node, incarnation, .. } | MemberCommand::Released { node, incarnation, .. },
         ) => (before.active_incarnation(*node) == Some(*incarnation)).then_some(*node),
-        LogCommand::Member(MemberCommand::SwitchedOff { node, incarnation }) => {
+        LogCommand::Member(MemberCommand::PoweredOff { node, incarnation }) => {
             (before.active_incarnation(*node) == *incarnation).then_some(*node)
         }
         _ => None,
@@ -46,11 +46,13 @@ fn owners_change_only_by_r0(before: &State, command: &LogCommand, after: &State)
         }
         // A resource may have left for another group of the same owner meanwhile.
         let stayed = |id: &ResourceId| after.config().resources.get(id).is_some_and(|found| found.group == group.id);
-        let ran = group.resources.iter().any(|id| before.has_residue(*id) && stayed(id));
+        let ran = group.resources.iter().any(|id| before.may_be_running(*id) && stayed(id));
         // A report may be what cleared the residue: then it is clear afterwards, or a new start under a new epoch.
         let cleared_by_report = matches!(command, LogCommand::Reports(_))
             && group.resources.iter().all(|id| {
-                after.resource_runtime(*id).is_none_or(|resource| !resource.residue || resource.epoch == new.epoch)
+                after
+                    .resource_runtime(*id)
+                    .is_none_or(|resource| !resource.may_be_running || resource.epoch == new.epoch)
             });
         assert!(
             !ran || ended == Some(old.owner) || cleared_by_report,
@@ -62,7 +64,7 @@ fn owners_change_only_by_r0(before: &State, command: &LogCommand, after: &State)
     }
 }
 
-fn epochs_count_owners(before: &State, after: &State) {
+fn owner_change_increases_epoch(before: &State, after: &State) {
     for group in before.config().groups.keys() {
         let (Some(old), Some(new)) = (before.group_runtime(*group), after.group_runtime(*group)) else { continue };
         assert!(new.epoch >= old.epoch, "the epoch of {group:?} went back");
@@ -71,9 +73,11 @@ fn epochs_count_owners(before: &State, after: &State) {
 }
 
 /// R0 for a single attempt: whatever group it is in, it is wanted of one node only.
-fn attempts_stay_where_they_are(before: &State, after: &State) {
+fn attempts_never_change_node(before: &State, after: &State) {
     for resource in before.config().resources.keys() {
-        if let (Some((was_on, old)), Some((is_on, new))) = (before.wanted_for(*resource), after.wanted_for(*resource)) {
+        if let (Some((was_on, old)), Some((is_on, new))) =
+            (before.assignment_for(*resource), after.assignment_for(*resource))
+        {
             assert!(old.attempt != new.attempt || was_on == is_on, "{resource:?} went to another node while it ran");
         }
     }
@@ -84,21 +88,21 @@ fn nothing_runs_in_a_parked_group(state: &State) {
     for group in
         state.config().groups.values().filter(|group| state.group_runtime(group.id).is_some_and(|it| it.parked))
     {
-        let running = group.resources.iter().find(|id| state.has_residue(**id));
+        let running = group.resources.iter().find(|id| state.may_be_running(**id));
         assert!(running.is_none(), "\"{}\" is parked, and {running:?} of it runs", group.name);
     }
 }
 
 /// Policies 11.21: no group waits for what was deleted. The time-out of such a wait would have nothing to speak of.
-fn waits_are_for_what_is_there(after: &State) {
+fn awaited_providers_exist(after: &State) {
     for group in after.config().groups.values() {
         let wait = after.group_runtime(group.id).and_then(|runtime| runtime.provider_wait);
-        let there = match wait.filter(|wait| !wait.over).map(|wait| wait.provider) {
+        let exists = match wait.filter(|wait| !wait.timed_out).map(|wait| wait.provider) {
             Some(Provider::Group(provider)) => after.config().groups.contains_key(&provider),
             Some(Provider::Set(provider)) => after.config().group_sets.contains_key(&provider),
             None => true,
         };
-        assert!(there, "\"{}\" waits for what was deleted: {wait:?}", group.name);
+        assert!(exists, "\"{}\" waits for what was deleted: {wait:?}", group.name);
     }
 }
 
@@ -109,20 +113,20 @@ fn attempts_are_started_once(before: &State, after: &State) {
             continue;
         };
         assert!(new.attempt >= old.attempt, "an attempt number of {resource:?} came back");
-        let again = !old.residue && new.residue;
+        let again = !old.may_be_running && new.may_be_running;
         assert!(!again || new.attempt > old.attempt, "{resource:?} runs again under an attempt that was let go");
     }
 }
 
 /// Online and pending resources may be running; Offline ones may not.
-fn residue_is_where_the_state_says(after: &State) {
+fn residue_matches_resource_state(after: &State) {
     for resource in after.config().resources.values() {
         let Some(runtime) = after.resource_runtime(resource.id) else { panic!("\"{}\" has no runtime", resource.name) };
         match runtime.state {
             ResourceState::Online | ResourceState::OnlinePending | ResourceState::OfflinePending => {
-                assert!(runtime.residue, "\"{}\" is {} and nothing of it runs", resource.name, runtime.state);
+                assert!(runtime.may_be_running, "\"{}\" is {} and nothing of it runs", resource.name, runtime.state);
             }
-            ResourceState::Offline => assert!(!runtime.residue, "\"{}\" is Offline and runs", resource.name),
+            ResourceState::Offline => assert!(!runtime.may_be_running, "\"{}\" is Offline and runs", resource.name),
             ResourceState::Failed => {}
             other => panic!("\"{}\" is {other}", resource.name),
         }
@@ -130,14 +134,14 @@ fn residue_is_where_the_state_says(after: &State) {
 }
 
 /// Policies 2.19: what is left of a failed resource waits for its dependents, and for nothing else.
-fn failed_resources_end_after_their_dependents(after: &State) {
+fn failed_resources_stop_after_dependents(after: &State) {
     let at_once = after.version() < Version::SECOND;
     for resource in after.config().resources.values() {
         let Some(runtime) = after.resource_runtime(resource.id) else { continue };
-        if runtime.state != ResourceState::Failed || !runtime.residue {
+        if runtime.state != ResourceState::Failed || !runtime.may_be_running {
             continue;
         }
-        let left = || after.config().resources.values().filter(|other| after.has_residue(other.id));
+        let left = || after.config().resources.values().filter(|other| after.may_be_running(other.id));
         let under = left().find(|other| other.dependencies.sets().iter().any(|set| set[..] == [resource.id]));
         assert!(
             at_once || !runtime.terminating || under.is_none(),
@@ -151,13 +155,13 @@ fn failed_resources_end_after_their_dependents(after: &State) {
 
 fn only_active_owners_run_anything(after: &State) {
     for node in after.config().nodes.keys() {
-        let wanted = after.wanted(*node);
+        let wanted = after.assignments(*node);
         assert!(
             wanted.is_empty() || after.active_incarnation(*node).is_some(),
             "node {node} is Down and runs {wanted:?}"
         );
         for wanted in wanted {
-            assert_eq!(after.wanted_for(wanted.resource), Some((*node, wanted)));
+            assert_eq!(after.assignment_for(wanted.resource), Some((*node, wanted)));
         }
     }
     let indexed: BTreeSet<GroupId> =
@@ -167,17 +171,17 @@ fn only_active_owners_run_anything(after: &State) {
 
 /// Policies 9.25: where anti-affinity is enforced nothing begins to run on a node, or to move there, beside an anti-affine group
 /// that runs. What runs there already may be started again, and what goes back where it came from may.
-fn enforced_classes_let_nobody_in(before: &State, after: &State) {
+fn enforced_anti_affinity_holds(before: &State, after: &State) {
     if !after.config().cluster.enforced_anti_affinity || !before.config().cluster.enforced_anti_affinity {
         return;
     }
     for group in after.config().groups.values().filter(|group| !group.anti_affinity.is_empty()) {
-        let Some(node) = newly_taken(before, after, group) else { continue };
+        let Some(node) = newly_chosen_node(before, after, group) else { continue };
         for other in after.config().groups.values().filter(|other| other.id != group.id) {
             let shares = group.anti_affinity.iter().any(|class| other.anti_affinity.contains(class));
-            let there = after.group_runtime(other.id).is_some_and(|other| other.owner == node);
+            let on_node = after.group_runtime(other.id).is_some_and(|other| other.owner == node);
             assert!(
-                !(shares && there && runs(after, other)),
+                !(shares && on_node && runs(after, other)),
                 "\"{}\" begins to run on node {node} beside \"{}\", to which it is anti-affine",
                 group.name,
                 other.name
@@ -187,12 +191,12 @@ fn enforced_classes_let_nobody_in(before: &State, after: &State) {
 }
 
 /// Policies 9.16, 9.25, 9.36, 9.51: whatever ends what a parked group waits for takes it up again in the same entry.
-fn parked_groups_have_nowhere_to_go(after: &State) {
+fn parked_groups_have_no_eligible_node(after: &State) {
     for group in after.config().groups.values().filter(|group| !group.deleting) {
         // One that waits for a node it prefers stays where it is so long (policies 7.10).
-        let parked = after.group_runtime(group.id).is_some_and(|facts| {
-            let prefers = facts.starting.is_some_and(|starting| starting.stage == StartStage::ForNode);
-            facts.parked && facts.moving.is_none() && !prefers
+        let parked = after.group_runtime(group.id).is_some_and(|runtime| {
+            let prefers = runtime.starting.is_some_and(|starting| starting.stage == StartStage::ForNode);
+            runtime.parked && runtime.moving.is_none() && !prefers
         });
         if !parked {
             continue;
@@ -203,7 +207,7 @@ fn parked_groups_have_nowhere_to_go(after: &State) {
 }
 
 /// The node that was chosen for the group by this entry.
-fn newly_taken(before: &State, after: &State, group: &GroupConfig) -> Option<NodeId> {
+fn newly_chosen_node(before: &State, after: &State, group: &GroupConfig) -> Option<NodeId> {
     let (old, new) = (before.group_runtime(group.id)?, after.group_runtime(group.id)?);
     if let Some(moving) = new.moving {
         let goes_back = matches!(moving.why, MoveCause::Cancelled | MoveCause::Returning(_) | MoveCause::Parked);
@@ -214,7 +218,7 @@ fn newly_taken(before: &State, after: &State, group: &GroupConfig) -> Option<Nod
 }
 
 fn runs(state: &State, group: &GroupConfig) -> bool {
-    group.resources.iter().any(|id| state.has_residue(*id))
+    group.resources.iter().any(|id| state.may_be_running(*id))
 }
 
 /// Policies 2: no resource runs or starts without its providers online; one that has lost them is on its way down.
@@ -230,44 +234,48 @@ fn dependents_run_on_providers(after: &State) {
         // One that waits for its own dependents to let go is still Online.
         let held_up = after.config().resources.values().any(|dependent| {
             dependent.dependencies.providers().any(|provider| *provider == resource.id)
-                && after.has_residue(dependent.id)
+                && after.may_be_running(dependent.id)
         });
         assert!(online || held_up, "\"{}\" is {} without its providers", resource.name, runtime.state);
     }
 }
 
-fn timers_are_those_of_the_objects(after: &State) {
+fn next_due_matches_object_timers(after: &State) {
     let resources = after.config().resources.keys().filter_map(|id| after.resource_runtime(*id));
-    let of_resources = resources.flat_map(|runtime| runtime.pending_until.into_iter().chain(runtime.recovery.due()));
+    let resource_timers = resources.flat_map(|runtime| runtime.pending_until.into_iter().chain(runtime.recovery.due()));
     let groups = || after.config().groups.keys().filter_map(|id| after.group_runtime(*id));
-    let of_starts = groups().filter_map(|group| match group.starting?.stage {
+    let start_timers = groups().filter_map(|group| match group.starting?.stage {
         StartStage::Delayed(until) => Some(until),
         _ => None,
     });
-    let of_waits = groups().filter_map(|group| group.provider_wait.and_then(|wait| wait.until));
+    let wait_timers = groups().filter_map(|group| group.provider_wait.and_then(|wait| wait.until));
     let sets = after.config().group_sets.keys().filter_map(|id| after.group_set_readiness(*id)?.due());
     let runtime = after.to_image().runtime;
     let lease = runtime.lease.earlier.map(|earlier| earlier.until);
-    let of_cluster = [lease, runtime.startup.preferred_until, runtime.startup.level_until, runtime.next_hour];
+    let cluster_timers = [lease, runtime.startup.preferred_until, runtime.startup.level_until, runtime.next_hour];
     let runtimes = after.config().nodes.keys().filter_map(|id| after.node_runtime(*id));
-    let of_nodes = runtimes.filter_map(|node| node.own_lease).map(|own| own.until);
+    let node_timers = runtimes.filter_map(|node| node.hand_over_lease).map(|own| own.until);
     let nodes = after.config().nodes.keys().filter_map(|node| after.quarantine_of(*node));
     let quarantine = nodes.filter_map(Quarantine::due);
-    let of_remains = groups().filter_map(|group| group.remains.and_then(|remains| remains.until));
-    let of_groups = of_starts.chain(of_waits).chain(of_remains).chain(sets);
-    let due =
-        of_resources.chain(of_nodes).chain(quarantine).chain(of_groups).chain(of_cluster.into_iter().flatten()).min();
+    let leftover_timers = groups().filter_map(|group| group.leftover_wait.and_then(|leftovers| leftovers.until));
+    let group_timers = start_timers.chain(wait_timers).chain(leftover_timers).chain(sets);
+    let due = resource_timers
+        .chain(node_timers)
+        .chain(quarantine)
+        .chain(group_timers)
+        .chain(cluster_timers.into_iter().flatten())
+        .min();
     assert_eq!(after.next_due(), due, "the first timer is not that of an object");
 }
 
 /// Policies 11.1: a group begins only when its providers are ready, or when it has waited long enough.
-fn groups_start_after_what_they_depend_on(before: &State, after: &State) {
+fn groups_start_after_providers(before: &State, after: &State) {
     let config = after.config();
     let waits = config.cluster.group_dependency_timeout_s != Some(0);
     for group in config.groups.values().filter(|group| waits && !group.core) {
         let (Some(old), Some(new)) = (before.group_runtime(group.id), after.group_runtime(group.id)) else { continue };
-        let patient = |wait: ProviderWait| !wait.over && wait.until.is_none_or(|until| until > after.time());
-        if !new.started || old.started && old.owner == new.owner || !old.provider_wait.is_none_or(patient) {
+        let still_waiting = |wait: ProviderWait| !wait.timed_out && wait.until.is_none_or(|until| until > after.time());
+        if !new.started || old.started && old.owner == new.owner || !old.provider_wait.is_none_or(still_waiting) {
             continue;
         }
         // A queued move may begin in the very entry that brings the provider online.
@@ -278,10 +286,10 @@ fn groups_start_after_what_they_depend_on(before: &State, after: &State) {
                 || config.groups.get(id).is_some_and(|group| group.resources.iter().copied().any(in_between))
         };
         assert!(group.depends_on.iter().all(online), "\"{}\" started before its groups", group.name);
-        let of_set = config.set_of(group.id).and_then(|set| config.group_sets.get(&set));
-        let global = of_set.is_some_and(|set| set.is_global);
+        let own_set = config.set_of(group.id).and_then(|set| config.group_sets.get(&set));
+        let global = own_set.is_some_and(|set| set.is_global);
         let globals = config.group_sets.values().filter(|set| set.is_global && !global).map(|set| set.id);
-        let explicit = of_set.into_iter().flat_map(|set| set.depends_on.iter().copied()).chain(group.depends_on_set);
+        let explicit = own_set.into_iter().flat_map(|set| set.depends_on.iter().copied()).chain(group.depends_on_set);
         for set in explicit.chain(globals) {
             let ready = |state: &State| state.group_set_readiness(set) == Some(Readiness::Yes);
             assert!(ready(before) || ready(after), "\"{}\" started before the set {set}", group.name);
@@ -296,12 +304,12 @@ pub(crate) fn check_derived(state: &State) {
 }
 
 /// An agent looks only at what was touched.
-fn wanted_is_touched(before: &State, outcome: &Outcome, after: &State) {
+fn changed_resources_are_touched(before: &State, outcome: &Outcome, after: &State) {
     for resource in after.config().resources.keys() {
-        if before.wanted_for(*resource) != after.wanted_for(*resource) {
+        if before.assignment_for(*resource) != after.assignment_for(*resource) {
             assert!(outcome.touched.contains(resource), "{resource:?} changed and was not touched");
-            let to_run = after.wanted_for(*resource).is_some_and(|(_, wanted)| wanted.demand == Demand::Run);
-            assert_eq!(after.start_of(*resource).is_some(), to_run, "{resource:?} has no start or one too many");
+            let to_run = after.assignment_for(*resource).is_some_and(|(_, wanted)| wanted.demand == Demand::Run);
+            assert_eq!(after.start_spec(*resource).is_some(), to_run, "{resource:?} has no start or one too many");
         }
     }
 }
@@ -309,17 +317,17 @@ fn wanted_is_touched(before: &State, outcome: &Outcome, after: &State) {
 /// Every event is explained under its number.
 fn events_are_in_the_catalogue(before: &State, after: &State) {
     for event in after.events_after(before.next_event() - 1, usize::MAX) {
-        let number = event.text.sentence().number();
+        let number = event.text.id().number();
         let is_known = number == 0 || model::message::event_kind(number).is_some();
         assert!(is_known, "event {number} has no row in model/src/message/catalogue.rs: {}", event.text);
     }
 }
 
-fn refusals_change_nothing_that_runs(before: &State, outcome: &Outcome, after: &State) {
+fn refusals_leave_resources_unchanged(before: &State, outcome: &Outcome, after: &State) {
     if !matches!(outcome.reply, Some(Err(_))) {
         return;
     }
     for resource in before.config().resources.keys() {
-        assert_eq!(before.wanted_for(*resource), after.wanted_for(*resource), "a refusal changed what runs");
+        assert_eq!(before.assignment_for(*resource), after.assignment_for(*resource), "a refusal changed what runs");
     }
 }

@@ -6,8 +6,8 @@ use cluster_state::command::{
     ClusterCommand, Command, GroupCommand, GroupDependency, GroupSetCommand, LogCommand, RegistryCommand,
     ResourceCommand, Transaction,
 };
-use cluster_state::image::StateImage;
 use cluster_state::outcome::Reply;
+use cluster_state::snapshot::StateImage;
 use model::{GroupId, GroupSetId, Guid, NodeId, Refusal, ResourceId, Value, Version, VersionRange, WallTime};
 use state_fixture::formed;
 
@@ -20,7 +20,7 @@ impl Cluster {
     fn new() -> Cluster {
         let mut cluster = Cluster { state: formed(1) };
         let (id, name) = (GroupId(guid(5)), "Web".into());
-        cluster.done(Command::Group(GroupCommand::Create { id, name, group_type: 9999, owner: NodeId(1) }));
+        cluster.apply_ok(Command::Group(GroupCommand::Create { id, name, group_type: 9999, owner: NodeId(1) }));
         cluster
     }
 
@@ -28,19 +28,19 @@ impl Cluster {
         state_fixture::apply(&mut self.state, command).reply.expect("a request is answered")
     }
 
-    fn done(&mut self, command: impl Into<LogCommand>) {
+    fn apply_ok(&mut self, command: impl Into<LogCommand>) {
         let command = command.into();
         let reply = self.apply(command);
         assert_eq!(reply, Ok(Reply::Done));
     }
 
-    fn code(&mut self, command: impl Into<LogCommand>) -> u32 {
+    fn error_code(&mut self, command: impl Into<LogCommand>) -> u32 {
         let command = command.into();
         self.apply(command).expect_err("a refusal was expected").code.number()
     }
 
     fn add_resource(&mut self, number: u64) {
-        self.done(Command::Resource(ResourceCommand::Create {
+        self.apply_ok(Command::Resource(ResourceCommand::Create {
             id: ResourceId(guid(100 + number)),
             group: "Web".into(),
             name: format!("r{number}"),
@@ -87,81 +87,81 @@ fn depend(resource: u64, provider: u64) -> Command {
 
 /// Policies 1: the dependency tree is at most 100 relations deep, counted through the resource in both directions.
 #[test]
-fn a_dependency_tree_is_at_most_100_deep() {
+fn dependency_depth_is_limited_to_100() {
     let mut cluster = Cluster::new();
     (0..=101).for_each(|number| cluster.add_resource(number));
     // Two chains of 50 relations: r0 to r50 and r51 to r101.
     for number in (0..50).chain(51..101) {
-        cluster.done(depend(number, number + 1));
+        cluster.apply_ok(depend(number, number + 1));
     }
-    assert_eq!(cluster.code(depend(50, 51)), 5929, "50 + 1 + 50");
-    cluster.done(depend(50, 52));
-    assert_eq!(cluster.code(depend(101, 0)), 1059);
+    assert_eq!(cluster.error_code(depend(50, 51)), 5929, "50 + 1 + 50");
+    cluster.apply_ok(depend(50, 52));
+    assert_eq!(cluster.error_code(depend(101, 0)), 1059);
     // A chain of exactly 100 is taken.
     let mut cluster = Cluster::new();
     (0..=101).for_each(|number| cluster.add_resource(number));
-    (0..100).for_each(|number| cluster.done(depend(number, number + 1)));
-    assert_eq!(cluster.code(depend(100, 101)), 5929);
+    (0..100).for_each(|number| cluster.apply_ok(depend(number, number + 1)));
+    assert_eq!(cluster.error_code(depend(100, 101)), 5929);
 }
 
 /// 10,000 resources of one group in one chain: refused beyond the hundredth relation, by whatever command, with nothing changed
 /// and without a recursion as deep as the chain.
 #[test]
-fn a_chain_of_10_000_is_refused_beyond_100() {
+fn dependency_depth_is_limited_in_a_huge_group() {
     let mut cluster = Cluster::new();
     cluster.add_many_resources(10_000, 100);
     let before = cluster.state.config().clone();
-    assert_eq!(cluster.code(depend(101, 100)), 5929);
-    assert_eq!(cluster.code(depend(0, 100)), 1059);
+    assert_eq!(cluster.error_code(depend(101, 100)), 5929);
+    assert_eq!(cluster.error_code(depend(0, 100)), 1059);
     let depends = |resource: &str, expression: String| {
         Command::Resource(ResourceCommand::SetDependencies { resource: resource.into(), expression })
     };
     let list = |numbers: std::ops::Range<u64>, word: &str| {
         numbers.map(|number| format!("[r{number}]")).collect::<Vec<_>>().join(word)
     };
-    assert_eq!(cluster.code(depends("r0", list(0..10_000, " and "))), 1059, "itself is among them");
-    assert_eq!(cluster.code(depends("r9999", list(0..9_999, " and ") + " and [r0]")), 5003);
-    assert_eq!(cluster.code(depends("r9999", list(0..9_999, " or "))), 5929, "one of them is 100 deep");
-    assert_eq!(cluster.code(depends("r5000", "(".repeat(1_000_000))), 87);
+    assert_eq!(cluster.error_code(depends("r0", list(0..10_000, " and "))), 1059, "itself is among them");
+    assert_eq!(cluster.error_code(depends("r9999", list(0..9_999, " and ") + " and [r0]")), 5003);
+    assert_eq!(cluster.error_code(depends("r9999", list(0..9_999, " or "))), 5929, "one of them is 100 deep");
+    assert_eq!(cluster.error_code(depends("r5000", "(".repeat(1_000_000))), 87);
     assert!(*cluster.state.config() == before, "a refusal changed the configuration");
-    cluster.done(depends("r9999", list(101..9_999, " or ")));
+    cluster.apply_ok(depends("r9999", list(101..9_999, " or ")));
     let online = Command::Resource(ResourceCommand::Online { resource: "r9999".into(), flags: 0 });
-    assert_eq!(cluster.code(online), 5005, "no node is Up");
+    assert_eq!(cluster.error_code(online), 5005, "no node is Up");
 }
 
 /// A tree in which every two levels are joined by two ways has 2^50 ways: the check must not walk each of them.
 #[test]
-fn a_tree_of_many_ways_is_checked_in_no_time() {
+fn dependency_check_does_not_enumerate_paths() {
     let mut cluster = Cluster::new();
     (0..102).for_each(|number| cluster.add_resource(number));
     for level in 0..50 {
         for upper in [2 * level, 2 * level + 1] {
-            cluster.done(depend(upper, 2 * level + 2));
-            cluster.done(depend(upper, 2 * level + 3));
+            cluster.apply_ok(depend(upper, 2 * level + 2));
+            cluster.apply_ok(depend(upper, 2 * level + 3));
         }
     }
-    assert_eq!(cluster.code(depend(100, 0)), 1059);
+    assert_eq!(cluster.error_code(depend(100, 0)), 1059);
 }
 
 /// Blueprint 11: a value of more than 1 MiB is refused and changes nothing.
 #[test]
-fn a_value_has_at_most_a_mebibyte() {
+fn value_size_is_limited_to_1_mib() {
     let mut cluster = Cluster::new();
-    cluster.done(Command::Registry(RegistryCommand::CreateKey { path: "App".into() }));
+    cluster.apply_ok(Command::Registry(RegistryCommand::CreateKey { path: "App".into() }));
     let set = |bytes: usize| {
         let value = Value::Binary(Bytes::from(vec![0; bytes]));
         Command::Registry(RegistryCommand::SetValue { path: "App".into(), name: "v".into(), value })
     };
-    cluster.done(set(1 << 20));
-    assert_eq!(cluster.code(set((1 << 20) + 1)), 87);
-    assert_eq!(cluster.code(set(10 << 20)), 87);
-    let kept = cluster.state.hive().value("App", "v");
-    assert!(matches!(kept, Some(Value::Binary(bytes)) if bytes.len() == 1 << 20));
+    cluster.apply_ok(set(1 << 20));
+    assert_eq!(cluster.error_code(set((1 << 20) + 1)), 87);
+    assert_eq!(cluster.error_code(set(10 << 20)), 87);
+    let stored = cluster.state.hive().value("App", "v");
+    assert!(matches!(stored, Some(Value::Binary(bytes)) if bytes.len() == 1 << 20));
 }
 
 /// What a command cannot do to the hive, a damaged disk can.
 #[test]
-fn a_damaged_image_is_refused_in_words() {
+fn corrupt_image_is_rejected() {
     let mut cluster = Cluster::new();
     cluster.add_resource(1);
     cluster.add_resource(2);
@@ -192,8 +192,8 @@ fn a_damaged_image_is_refused_in_words() {
             Some(value) => image.hive.set_value(path, name, value, WallTime(0)).map(drop).unwrap(),
             None => image.hive.delete_value(path, name, WallTime(0)).map(drop).unwrap(),
         }
-        let damage = State::from_image(image).expect_err(&format!("{path} {name} {value:?}"));
-        assert!(!damage.0.is_empty());
+        let error = State::from_image(image).expect_err(&format!("{path} {name} {value:?}"));
+        assert!(!error.0.is_empty());
     }
     let mut image = cluster.state.to_image();
     image.hive.create_key("Groups\\x", WallTime(0)).unwrap();
@@ -215,20 +215,20 @@ fn depend_group(group: u64, change: GroupDependency) -> Command {
 
 /// Policies 11.7: ten thousand groups in a row are walked with a stack of their own, and the last one cannot close the ring.
 #[test]
-fn a_ring_of_ten_thousand_groups_is_refused() {
+fn cycle_through_10_000_groups_is_refused() {
     let mut cluster = Cluster::new();
     let last = 10_000;
     for number in 0..=last {
         let (id, name, owner) = (GroupId(guid(1_000 + number)), format!("g{number}"), NodeId(1));
-        cluster.done(Command::Group(GroupCommand::Create { id, name, group_type: 9999, owner }));
+        cluster.apply_ok(Command::Group(GroupCommand::Create { id, name, group_type: 9999, owner }));
     }
     for number in 0..last {
-        cluster.done(depend_group(number, GroupDependency::Add { provider: format!("g{}", number + 1) }));
+        cluster.apply_ok(depend_group(number, GroupDependency::Add { provider: format!("g{}", number + 1) }));
     }
     let before = cluster.state.clone();
-    assert_eq!(cluster.code(depend_group(last, GroupDependency::Add { provider: "g0".into() })), 87);
+    assert_eq!(cluster.error_code(depend_group(last, GroupDependency::Add { provider: "g0".into() })), 87);
     let expression = "[g0] and [g1]".into();
-    assert_eq!(cluster.code(depend_group(last, GroupDependency::Set { expression })), 87);
+    assert_eq!(cluster.error_code(depend_group(last, GroupDependency::Set { expression })), 87);
     assert!(cluster.state.hive() == before.hive() && cluster.state.config() == before.config());
     // A snapshot of it is read without recursion as well.
     assert!(State::from_image(cluster.state.to_image()).is_ok());
@@ -236,37 +236,37 @@ fn a_ring_of_ten_thousand_groups_is_refused() {
 
 /// Policies 11.7: sets in a row, each with a group, and the ring closed by a set, by a group and by a membership.
 #[test]
-fn a_ring_through_a_thousand_sets_is_refused() {
+fn cycle_through_1_000_sets_is_refused() {
     let mut cluster = Cluster::new();
     let last = 1_000;
     let set = |number: u64| format!("s{number}");
     for number in 0..=last {
         let (id, name, owner) = (GroupId(guid(1_000 + number)), format!("g{number}"), NodeId(1));
-        cluster.done(Command::Group(GroupCommand::Create { id, name: name.clone(), group_type: 9999, owner }));
+        cluster.apply_ok(Command::Group(GroupCommand::Create { id, name: name.clone(), group_type: 9999, owner }));
         let id = GroupSetId(guid(10_000 + number));
-        cluster.done(Command::GroupSet(GroupSetCommand::Create { id, name: set(number) }));
-        cluster.done(Command::GroupSet(GroupSetCommand::AddGroup { set: set(number), group: name }));
+        cluster.apply_ok(Command::GroupSet(GroupSetCommand::Create { id, name: set(number) }));
+        cluster.apply_ok(Command::GroupSet(GroupSetCommand::AddGroup { set: set(number), group: name }));
     }
     for number in 0..last {
         let (set, provider) = (set(number), set(number + 1));
-        cluster.done(Command::GroupSet(GroupSetCommand::AddDependency { set, provider }));
+        cluster.apply_ok(Command::GroupSet(GroupSetCommand::AddDependency { set, provider }));
     }
     let (first, end) = (set(0), set(last));
-    let ring = GroupSetCommand::AddDependency { set: end.clone(), provider: first.clone() };
-    assert_eq!(cluster.code(Command::GroupSet(ring)), 87);
-    assert_eq!(cluster.code(depend_group(last, GroupDependency::Add { provider: "g0".into() })), 87);
-    assert_eq!(cluster.code(depend_group(last, GroupDependency::AddSet { set: first.clone() })), 87);
-    cluster.done(depend_group(0, GroupDependency::AddSet { set: end }));
+    let cycle = GroupSetCommand::AddDependency { set: end.clone(), provider: first.clone() };
+    assert_eq!(cluster.error_code(Command::GroupSet(cycle)), 87);
+    assert_eq!(cluster.error_code(depend_group(last, GroupDependency::Add { provider: "g0".into() })), 87);
+    assert_eq!(cluster.error_code(depend_group(last, GroupDependency::AddSet { set: first.clone() })), 87);
+    cluster.apply_ok(depend_group(0, GroupDependency::AddSet { set: end }));
     let expression = format!("{}[{first}]{}", "(".repeat(100_000), ")".repeat(100_000));
-    let ring = GroupSetCommand::SetDependencies { set: set(last), expression };
-    assert_eq!(cluster.code(Command::GroupSet(ring)), 87);
+    let cycle = GroupSetCommand::SetDependencies { set: set(last), expression };
+    assert_eq!(cluster.error_code(Command::GroupSet(cycle)), 87);
 }
 
 /// Policies 11.3: whatever stands in an expression, the answer is a refusal, and nothing has changed.
 #[test]
-fn malformed_expressions_of_groups_and_sets_change_nothing() {
+fn malformed_expressions_change_nothing() {
     let mut cluster = Cluster::new();
-    cluster.done(Command::GroupSet(GroupSetCommand::Create { id: GroupSetId(guid(6)), name: "Base".into() }));
+    cluster.apply_ok(Command::GroupSet(GroupSetCommand::Create { id: GroupSetId(guid(6)), name: "Base".into() }));
     let deep = "{(".repeat(500_000);
     for text in ["[", "]", "[]", "[Web", "Web", "[Web] or [Web]", "[Web] and", "and", "()", "{[Web])", "[\0]", &deep] {
         let before = cluster.state.to_image();
@@ -284,12 +284,13 @@ fn malformed_expressions_of_groups_and_sets_change_nothing() {
 
 /// What a command cannot do to group sets and versions, a damaged disk can.
 #[test]
-fn damaged_sets_and_versions_are_refused_in_words() {
+fn corrupt_sets_and_versions_are_rejected() {
     let mut cluster = Cluster::new();
     for (number, name) in [(6, "Base"), (7, "Apps")] {
-        cluster.done(Command::GroupSet(GroupSetCommand::Create { id: GroupSetId(guid(number)), name: name.into() }));
+        cluster
+            .apply_ok(Command::GroupSet(GroupSetCommand::Create { id: GroupSetId(guid(number)), name: name.into() }));
     }
-    cluster.done(Command::GroupSet(GroupSetCommand::AddGroup { set: "Base".into(), group: "Web".into() }));
+    cluster.apply_ok(Command::GroupSet(GroupSetCommand::AddGroup { set: "Base".into(), group: "Web".into() }));
     let (base, apps) = (format!("GroupSets\\{}", guid(6)), format!("GroupSets\\{}", guid(7)));
     let group = format!("Groups\\{}", guid(5));
     let sz = |text: String| Value::Sz(text);
@@ -310,8 +311,8 @@ fn damaged_sets_and_versions_are_refused_in_words() {
     for (path, name, value) in changes {
         let mut image = cluster.state.to_image();
         image.hive.set_value(path, name, value.clone(), WallTime(0)).map(drop).unwrap();
-        let damage = State::from_image(image).expect_err(&format!("{path} {name} {value:?}"));
-        assert!(!damage.0.is_empty());
+        let error = State::from_image(image).expect_err(&format!("{path} {name} {value:?}"));
+        assert!(!error.0.is_empty());
     }
     let mut image = cluster.state.to_image();
     image.runtime.group_sets.remove(&GroupSetId(guid(7)));
@@ -320,20 +321,20 @@ fn damaged_sets_and_versions_are_refused_in_words() {
 
 /// Policies 18.14: no command sets FixQuorum yet, so the hive is told.
 #[test]
-fn the_level_is_not_raised_under_forced_quorum() {
+fn upgrade_is_refused_under_forced_quorum() {
     let cluster = Cluster::new();
     let mut image = cluster.state.to_image();
     image.hive.set_value("", "FixQuorum", Value::Dword(1), WallTime(0)).map(drop).unwrap();
     let mut cluster = Cluster { state: State::from_image(image).unwrap() };
     for action in [1, 2] {
-        assert_eq!(cluster.code(Command::Cluster(ClusterCommand::Upgrade { action })), 5974);
+        assert_eq!(cluster.error_code(Command::Cluster(ClusterCommand::Upgrade { action })), 5974);
     }
-    assert_eq!(cluster.code(Command::Cluster(ClusterCommand::Upgrade { action: 3 })), 87);
+    assert_eq!(cluster.error_code(Command::Cluster(ClusterCommand::Upgrade { action: 3 })), 87);
 }
 
 /// Policies 18.7, decision 0008: a program that does not know the level says so, and one that does not know it any more too.
 #[test]
-fn a_program_runs_only_at_levels_that_it_knows() {
+fn program_runs_only_at_supported_levels() {
     let version = |level, revision| Version { level, revision };
     let range = |lowest, highest| VersionRange { lowest, highest };
     let cluster = Cluster::new();
@@ -343,20 +344,20 @@ fn a_program_runs_only_at_levels_that_it_knows() {
     let mut image = cluster.state.to_image();
     image.hive.set_value("", "ClusterFunctionalLevel", Value::Dword(9), WallTime(0)).map(drop).unwrap();
     let raised = State::from_image(image).unwrap();
-    assert!(raised.check_runnable(model::level::THIS_PROGRAM).unwrap_err().contains("functional level 9"));
+    assert!(raised.check_runnable(model::level::SUPPORTED_VERSIONS).unwrap_err().contains("functional level 9"));
     assert_eq!(State::empty().check_runnable(range(version(7, 0), version(7, 0))), Ok(()), "no cluster yet");
 }
 
 /// Policies 29.1: many changes that are done together do not push out what happened before.
 #[test]
-fn a_hundred_events_tell_of_a_long_transaction() {
+fn transaction_events_are_capped_at_100() {
     let mut cluster = Cluster::new();
     let last = cluster.state.events_after(0, usize::MAX).last().map_or(0, |event| event.sequence);
     let create = |number: u64| {
         let (id, name) = (GroupId(guid(100 + number)), format!("g{number}"));
         Command::Group(GroupCommand::Create { id, name, group_type: 9999, owner: NodeId(1) })
     };
-    cluster.done(Command::Transaction(Transaction { steps: (0..150).map(create).collect(), seen: None }));
+    cluster.apply_ok(Command::Transaction(Transaction { steps: (0..150).map(create).collect(), seen: None }));
     let events = cluster.state.events_after(last, usize::MAX);
     let text = events.last().map(|event| event.text.to_string()).unwrap_or_default();
     assert!(events.len() == 101 && text.contains("50"), "{} events, {text}", events.len());

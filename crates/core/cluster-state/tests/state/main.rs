@@ -1,7 +1,7 @@
 //! The state machine through its public interface: policy cases, random histories, and limits.
 
 mod cases;
-mod configuration;
+mod config_commands;
 mod growth;
 mod invariants;
 mod limits;

@@ -70,7 +70,7 @@ fn command(world: &mut World, action: &Action) -> Option<LogCommand> {
         Action::Stop(node) => {
             let node = NodeId(*node);
             let incarnation = world.state.active_incarnation(node)?;
-            let wanted = world.state.wanted(node);
+            let wanted = world.state.assignments(node);
             let groups = wanted.into_iter().map(|wanted| (wanted.group, wanted.epoch)).collect();
             LogCommand::Member(MemberCommand::Released { node, incarnation, cause: ReleaseCause::Stopped, groups })
         }
@@ -111,7 +111,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(200))]
 
     #[test]
-    fn reports_in_any_order_leave_whole_networks(actions in vec(action(), 1..40)) {
+    fn networks_stay_consistent_under_random_reports(actions in vec(action(), 1..40)) {
         let mut world = formed();
         for node in 1..=NODES {
             let join = world.join(NodeId(node), false);
@@ -144,14 +144,14 @@ fn routes(world: &World) -> Vec<String> {
     // The target has the address that is called, and the caller the one that it calls from.
     for route in routes.iter().filter(|route| route.from.is_some()) {
         let address: std::net::SocketAddr = route.address.parse().expect("an address");
-        assert!(state.other_addresses_of(NodeId(2), &added_at).contains(&address.ip()));
-        assert!(state.other_addresses_of(NodeId(1), &added_at).contains(&route.from.expect("looked at")));
+        assert!(state.secondary_addresses_of(NodeId(2), &added_at).contains(&address.ip()));
+        assert!(state.secondary_addresses_of(NodeId(1), &added_at).contains(&route.from.expect("looked at")));
     }
     routes.iter().map(|route| route.address.clone()).collect()
 }
 
 #[test]
-fn nodes_speak_over_every_network_that_they_may_use() {
+fn routes_cover_every_internal_network() {
     let mut world = formed();
     for node in 1..=NODES {
         let join = world.join(NodeId(node), false);

@@ -4,11 +4,11 @@ use cluster_state::State;
 use cluster_state::command::{
     Command, GroupCommand, PropertyChange, PropertyScope, ResourceCommand, ResourceTypeCommand,
 };
-use cluster_state::property_view::PropertyView;
+use cluster_state::view::properties::PropertyView;
 use model::ObjectKind;
 use model::property::{Access, table};
 use model::{GroupId, Guid, NodeId, ResourceId, Value};
-use state_fixture::{done, formed};
+use state_fixture::{apply_ok, formed};
 
 fn guid(number: u8) -> Guid {
     Guid([number; 16])
@@ -17,7 +17,7 @@ fn guid(number: u8) -> Guid {
 fn cluster() -> State {
     let mut state = formed(1);
     let (id, name) = (GroupId(guid(5)), "Web".to_owned());
-    done(&mut state, Command::Group(GroupCommand::Create { id, name, group_type: 107, owner: NodeId(1) }));
+    apply_ok(&mut state, Command::Group(GroupCommand::Create { id, name, group_type: 107, owner: NodeId(1) }));
     let create = ResourceCommand::Create {
         id: ResourceId(guid(6)),
         group: "Web".into(),
@@ -25,7 +25,7 @@ fn cluster() -> State {
         type_name: "Generic Application".into(),
         separate_monitor: true,
     };
-    done(&mut state, Command::Resource(create));
+    apply_ok(&mut state, Command::Resource(create));
     state
 }
 
@@ -38,7 +38,7 @@ fn find<'a>(views: &'a [PropertyView], name: &str) -> &'a PropertyView {
 }
 
 #[test]
-fn every_row_of_a_table_is_listed_once_in_its_order() {
+fn common_properties_are_listed_in_table_order() {
     let state = cluster();
     for (kind, name) in [
         (ObjectKind::Cluster, ""),
@@ -59,11 +59,11 @@ fn every_row_of_a_table_is_listed_once_in_its_order() {
 }
 
 #[test]
-fn what_was_set_is_told_from_what_was_not_and_facts_are_read_only() {
+fn listing_marks_defaults_and_read_only_properties() {
     let mut state = cluster();
     let changes = set("FailoverThreshold", Value::Dword(3));
     let group = "Web".to_owned();
-    done(&mut state, Command::Group(GroupCommand::SetProperties { group, scope: PropertyScope::Common, changes }));
+    apply_ok(&mut state, Command::Group(GroupCommand::SetProperties { group, scope: PropertyScope::Common, changes }));
     let views = state.properties(ObjectKind::Group, "Web", PropertyScope::Common).unwrap();
     let threshold = find(&views, "FailoverThreshold");
     assert_eq!((&threshold.value, threshold.is_default), (&Value::Dword(3), false));
@@ -80,15 +80,15 @@ fn what_was_set_is_told_from_what_was_not_and_facts_are_read_only() {
 }
 
 #[test]
-fn private_properties_come_from_the_resource_then_the_type_then_the_table() {
+fn private_properties_fall_back_to_type_then_table() {
     let mut state = cluster();
     let type_name = "Generic Application".to_owned();
     let changes = [set("CurrentDirectory", Value::Sz("/srv".into())), set("Extra", Value::Dword(1))].concat();
     let scope = PropertyScope::Private;
-    done(&mut state, Command::ResourceType(ResourceTypeCommand::SetProperties { type_name, scope, changes }));
+    apply_ok(&mut state, Command::ResourceType(ResourceTypeCommand::SetProperties { type_name, scope, changes }));
     let changes = [set("commandline", Value::Sz("serve".into())), set("Colour", Value::Sz("red".into()))].concat();
     let resource = "app".to_owned();
-    done(&mut state, Command::Resource(ResourceCommand::SetProperties { resource, scope, changes }));
+    apply_ok(&mut state, Command::Resource(ResourceCommand::SetProperties { resource, scope, changes }));
     let views = state.properties(ObjectKind::Resource, "app", scope).unwrap();
     assert_eq!(find(&views, "CommandLine").value, Value::Sz("serve".into()));
     let directory = find(&views, "CurrentDirectory");

@@ -34,7 +34,7 @@ fn cluster(groups: u32) -> State {
         apply(&mut state, Command::Resource(create));
         apply(&mut state, Command::Group(GroupCommand::Online { group: name, node: None, flags: 0 }));
     }
-    let reports = state.wanted(NodeId(1)).into_iter().map(|wanted| ResourceReport {
+    let reports = state.assignments(NodeId(1)).into_iter().map(|wanted| ResourceReport {
         resource: wanted.resource,
         epoch: wanted.epoch,
         attempt: wanted.attempt,
@@ -51,28 +51,28 @@ fn cluster(groups: u32) -> State {
 }
 
 #[test]
-fn a_death_moves_a_thousand_groups_in_one_entry() {
+fn node_death_moves_1_000_groups_in_one_entry() {
     let mut state = cluster(1_000);
-    assert_eq!(state.wanted(NodeId(1)).len(), 1_001);
-    let began = Instant::now();
+    assert_eq!(state.assignments(NodeId(1)).len(), 1_001);
+    let started_at = Instant::now();
     let (node, incarnation, cause) = (NodeId(1), Incarnation(1), DownCause::LeaseExpired);
     let outcome = apply(&mut state, LogCommand::Member(MemberCommand::Down { node, incarnation, cause, silent_ms: 0 }));
-    let took = began.elapsed();
-    println!("1000 groups moved in {took:?}");
+    let elapsed = started_at.elapsed();
+    println!("1000 groups moved in {elapsed:?}");
     assert_eq!(outcome.touched.len(), 1_001);
-    assert!(state.wanted(NodeId(1)).is_empty());
-    let taken: Vec<usize> = (2..=NODES).map(|node| state.wanted(NodeId(node)).len()).collect();
-    assert_eq!(taken.iter().sum::<usize>(), 1_001);
-    assert!(taken.iter().all(|count| (100..190).contains(count)), "spread over the survivors: {taken:?}");
+    assert!(state.assignments(NodeId(1)).is_empty());
+    let per_node: Vec<usize> = (2..=NODES).map(|node| state.assignments(NodeId(node)).len()).collect();
+    assert_eq!(per_node.iter().sum::<usize>(), 1_001);
+    assert!(per_node.iter().all(|count| (100..190).contains(count)), "spread over the survivors: {per_node:?}");
 }
 
 #[test]
-fn the_cost_of_a_command_does_not_grow_with_the_cluster() {
+fn command_cost_is_independent_of_cluster_size() {
     let time = |groups: u32| {
         let mut state = cluster(groups);
         let mut best = Duration::MAX;
         for number in 0..30 {
-            let began = Instant::now();
+            let started_at = Instant::now();
             let target = Some(format!("n{}", 2 + number % (NODES - 1)));
             apply(
                 &mut state,
@@ -83,7 +83,7 @@ fn the_cost_of_a_command_does_not_grow_with_the_cluster() {
                     parameters: Vec::new(),
                 }),
             );
-            best = best.min(began.elapsed());
+            best = best.min(started_at.elapsed());
         }
         best
     };
@@ -93,7 +93,7 @@ fn the_cost_of_a_command_does_not_grow_with_the_cluster() {
 }
 
 #[test]
-fn a_class_of_a_thousand_groups_costs_little_more_than_none() {
+fn large_anti_affinity_class_adds_little_cost() {
     let time = |class: Option<&str>| {
         let mut state = cluster(1_000);
         for number in 0..1_000 {
@@ -106,10 +106,10 @@ fn a_class_of_a_thousand_groups_costs_little_more_than_none() {
         for _ in 0..3 {
             let mut state = state.clone();
             let (node, incarnation, cause) = (NodeId(1), Incarnation(1), DownCause::LeaseExpired);
-            let began = Instant::now();
+            let started_at = Instant::now();
             apply(&mut state, LogCommand::Member(MemberCommand::Down { node, incarnation, cause, silent_ms: 0 }));
-            best = best.min(began.elapsed());
-            assert!(state.wanted(NodeId(1)).is_empty());
+            best = best.min(started_at.elapsed());
+            assert!(state.assignments(NodeId(1)).is_empty());
         }
         best
     };

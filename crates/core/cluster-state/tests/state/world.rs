@@ -4,7 +4,7 @@ use crate::invariants;
 use cluster_state::State;
 use cluster_state::command::Form;
 use cluster_state::command::{Entry, LogCommand, MemberCommand, ReportAges, ReportStatus, Reports, ResourceReport};
-use cluster_state::outcome::{Demand, Notification, Outcome, Wanted};
+use cluster_state::outcome::{Assignment, Demand, Notification, Outcome};
 use model::{
     ClusterTime, GroupId, Guid, Incarnation, NodeId, Reason, RequestId, ResourceId, ResourceState, Version,
     VersionRange, WallTime,
@@ -13,7 +13,7 @@ use state_fixture::new_node;
 use std::collections::BTreeMap;
 
 /// 2026-01-01T00:00:00Z.
-const BEGINNING: u64 = 1_767_225_600_000;
+const START_WALL_MS: u64 = 1_767_225_600_000;
 
 pub(crate) struct World {
     pub(crate) state: State,
@@ -35,8 +35,8 @@ pub(crate) struct World {
     pub(crate) lost_lease: bool,
     /// At which a cluster is formed.
     pub(crate) version: Version,
-    lives: BTreeMap<NodeId, u64>,
-    ids: u64,
+    incarnation_counts: BTreeMap<NodeId, u64>,
+    last_id: u64,
 }
 
 impl World {
@@ -53,9 +53,9 @@ impl World {
             reason: None,
             requester: None,
             lost_lease: false,
-            version: model::level::THIS_PROGRAM.highest,
-            lives: BTreeMap::new(),
-            ids: 0,
+            version: model::level::SUPPORTED_VERSIONS.highest,
+            incarnation_counts: BTreeMap::new(),
+            last_id: 0,
         }
     }
 
@@ -65,10 +65,10 @@ impl World {
         let before = self.state.clone();
         let entry = Entry {
             time: ClusterTime(self.now_ms),
-            wall: WallTime((BEGINNING + self.now_ms).saturating_add_signed(self.wall_ahead_ms)),
+            wall: WallTime((START_WALL_MS + self.now_ms).saturating_add_signed(self.wall_ahead_ms)),
             zone_offset_s: self.zone_offset_s,
             request: self.request.take(),
-            asked_ms_ago: std::mem::take(&mut self.asked_ms_ago),
+            request_age_ms: std::mem::take(&mut self.asked_ms_ago),
             reason: self.reason.take(),
             requester: self.requester.take(),
             command,
@@ -85,15 +85,15 @@ impl World {
         let mut image = self.state.to_image();
         let on = model::Value::Dword(1);
         image.hive.set_value("", "FixQuorum", on, image.wall).map_err(|refusal| refusal.to_string())?;
-        self.state = State::from_image(image).map_err(|damage| damage.to_string())?;
+        self.state = State::from_image(image).map_err(|error| error.to_string())?;
         Ok(())
     }
 
     /// Ids in the order of creation.
     pub(crate) fn new_guid(&mut self) -> Guid {
-        self.ids += 1;
+        self.last_id += 1;
         let mut bytes = [0; 16];
-        bytes[8..].copy_from_slice(&self.ids.to_be_bytes());
+        bytes[8..].copy_from_slice(&self.last_id.to_be_bytes());
         Guid(bytes)
     }
 
@@ -124,7 +124,7 @@ impl World {
 
     /// A new life of the node asks to join.
     pub(crate) fn join(&mut self, node: NodeId, ignore_persistent_state: bool) -> LogCommand {
-        self.join_with(node, ignore_persistent_state, model::level::THIS_PROGRAM)
+        self.join_with(node, ignore_persistent_state, model::level::SUPPORTED_VERSIONS)
     }
 
     /// With a program that can run these versions.
@@ -134,9 +134,9 @@ impl World {
         ignore_persistent_state: bool,
         versions: VersionRange,
     ) -> LogCommand {
-        let life = self.lives.entry(node).or_default();
-        *life += 1;
-        let incarnation = Incarnation(u64::from(node.0) * 1_000 + *life);
+        let count = self.incarnation_counts.entry(node).or_default();
+        *count += 1;
+        let incarnation = Incarnation(u64::from(node.0) * 1_000 + *count);
         let release_key = vec![node.0 as u8; 32].into();
         LogCommand::Member(MemberCommand::Join {
             node,
@@ -151,8 +151,8 @@ impl World {
     }
 
     /// The node's active life, or its latest one, or the one before that.
-    pub(crate) fn life(&self, node: NodeId, earlier: bool) -> Incarnation {
-        let latest = self.lives.get(&node).copied().unwrap_or(0) - u64::from(earlier);
+    pub(crate) fn incarnation(&self, node: NodeId, earlier: bool) -> Incarnation {
+        let latest = self.incarnation_counts.get(&node).copied().unwrap_or(0) - u64::from(earlier);
         Incarnation(u64::from(node.0) * 1_000 + latest)
     }
 
@@ -172,14 +172,14 @@ impl World {
             ages: ReportAges::default(),
             file: None,
         };
-        Ok(Reports { node: owner, incarnation: self.life(owner, false), reports: vec![report] })
+        Ok(Reports { node: owner, incarnation: self.incarnation(owner, false), reports: vec![report] })
     }
 
     /// What healthy hosts report next of everything that is pending; `None` when all is at rest.
     pub(crate) fn next_healthy_report(&self, only_core: bool) -> Option<Reports> {
         let resources = self.state.config().resources.values();
         let pending = resources.filter(|resource| !only_core || resource.core).filter_map(|resource| {
-            let (_, wanted): (_, Wanted) = self.state.wanted_for(resource.id)?;
+            let (_, wanted): (_, Assignment) = self.state.assignment_for(resource.id)?;
             let status = match (wanted.demand, self.state.resource_runtime(resource.id)?.state) {
                 (Demand::Run, ResourceState::OnlinePending) => ReportStatus::Online,
                 (Demand::Run | Demand::Wait, _) => return None,

@@ -1,7 +1,7 @@
 //! What depends on what, who runs what, and which groups a set has.
 
 use super::{Planner, text_of};
-use crate::stored::{class_and_key, dependencies, list, normal, objects, providers};
+use crate::stored::{class_and_key, dependencies, list, normalize, objects, providers};
 use api::command::{Command, GroupCommand, GroupDependency, GroupSetCommand, ResourceCommand};
 use api::history::Fate;
 use api::keys;
@@ -14,22 +14,22 @@ use std::collections::BTreeSet;
 pub(super) const IS_GLOBAL: &str = "IsGlobal";
 
 /// Objects that depend on others of their kind.
-struct Family {
+struct DependencyClass {
     class: &'static str,
     /// Of the object and the whole expression.
     set: fn(String, String) -> Command,
 }
 
-const FAMILIES: [Family; 3] = [
-    Family {
+const DEPENDENCY_CLASSES: [DependencyClass; 3] = [
+    DependencyClass {
         class: keys::RESOURCES,
         set: |resource, expression| Command::Resource(ResourceCommand::SetDependencies { resource, expression }),
     },
-    Family {
+    DependencyClass {
         class: keys::GROUP_SETS,
         set: |set, expression| Command::GroupSet(GroupSetCommand::SetDependencies { set, expression }),
     },
-    Family {
+    DependencyClass {
         class: keys::GROUPS,
         set: |group, expression| {
             Command::Group(GroupCommand::Depend { group, change: GroupDependency::Set { expression } })
@@ -37,7 +37,7 @@ const FAMILIES: [Family; 3] = [
     },
 ];
 
-impl Family {
+impl DependencyClass {
     /// One of each set is needed.
     fn sets(&self, key: &Key) -> Vec<Vec<String>> {
         match self.class {
@@ -53,29 +53,30 @@ impl Family {
 
 impl Planner<'_> {
     /// Leaves what both have, and what touches nothing unsteady. One change alone needs no such preparation.
-    pub(super) fn loosen(&mut self) {
+    pub(super) fn remove_relations(&mut self) {
         let is_dependency = |name: &str| [keys::DEPENDS_ON, keys::DEPENDS_ON_SET].contains(&name);
         let changed = self.changes.iter().filter(|object| object.values.iter().any(|value| is_dependency(&value.name)));
-        let is_alone = self.unsteady.is_empty() && changed.count() < 2;
+        let is_single_change = self.detached.is_empty() && changed.count() < 2;
         let (before, after) = (self.before, self.after);
-        for family in FAMILIES.iter().filter(|_| !is_alone) {
-            for key in objects(before, family.class) {
-                let path = join(family.class, key.name());
+        for kind in DEPENDENCY_CLASSES.iter().filter(|_| !is_single_change) {
+            for key in objects(before, kind.class) {
+                let path = join(kind.class, key.name());
                 let target = after.key(&path);
                 // The dependencies of a group or a set go with it.
-                if target.is_none() && family.class != keys::RESOURCES {
+                if target.is_none() && kind.class != keys::RESOURCES {
                     continue;
                 }
-                let (had, wanted) = (family.sets(key), target.map(|key| family.sets(key)).unwrap_or_default());
-                let wanted = normal(&wanted);
-                let is_wanted = |set: &Vec<String>| normal(std::slice::from_ref(set)).is_subset(&wanted);
-                let is_steady = |id: &str| !self.unsteady.contains(id);
-                let stays =
-                    |set: &Vec<String>| is_wanted(set) && set.iter().all(|id| is_steady(id)) && is_steady(key.name());
+                let (had, desired) = (kind.sets(key), target.map(|key| kind.sets(key)).unwrap_or_default());
+                let desired = normalize(&desired);
+                let is_desired = |set: &Vec<String>| normalize(std::slice::from_ref(set)).is_subset(&desired);
+                let is_attached = |id: &str| !self.detached.contains(id);
+                let stays = |set: &Vec<String>| {
+                    is_desired(set) && set.iter().all(|id| is_attached(id)) && is_attached(key.name())
+                };
                 let stay: Vec<Vec<String>> = had.iter().filter(|set| stays(set)).cloned().collect();
                 if stay.len() < had.len() {
-                    self.push(&path, family.command(key.name(), &stay));
-                    self.loosened.insert(path, stay);
+                    self.push(&path, kind.command(key.name(), &stay));
+                    self.remaining_dependencies.insert(path, stay);
                 }
             }
         }
@@ -88,17 +89,17 @@ impl Planner<'_> {
         for key in objects(before, keys::GROUPS) {
             let path = join(keys::GROUPS, key.name());
             let set = text_of(before, &path, keys::DEPENDS_ON_SET);
-            if !set.is_empty() && after.key(&path).is_some() && self.changes_set(key.name(), &path) {
+            if !set.is_empty() && after.key(&path).is_some() && self.changes_set_dependency(key.name(), &path) {
                 let (group, change) = (key.name().to_owned(), GroupDependency::RemoveSet { set: set.to_owned() });
                 self.push(&path, Command::Group(GroupCommand::Depend { group, change }));
             }
         }
-        for set in self.that_were(keys::GROUP_SETS, Fate::Changed) {
+        for set in self.keys_with_fate(keys::GROUP_SETS, Fate::Changed) {
             let path = join(keys::GROUP_SETS, set);
             let (had, has) = self.members(&path);
             // A group that is deleted leaves its set by itself.
-            let is_there = |group: &&String| after.key(&join(keys::GROUPS, group)).is_some();
-            for group in had.iter().filter(|group| !has.contains(*group)).filter(is_there) {
+            let still_exists = |group: &&String| after.key(&join(keys::GROUPS, group)).is_some();
+            for group in had.iter().filter(|group| !has.contains(*group)).filter(still_exists) {
                 let command = GroupSetCommand::RemoveGroup { set: set.to_owned(), group: group.clone() };
                 self.push(&path, Command::GroupSet(command));
             }
@@ -106,10 +107,10 @@ impl Planner<'_> {
     }
 
     /// Whether a group starts after another set, or has to forget its set for a while.
-    fn changes_set(&self, group: &str, path: &str) -> bool {
+    fn changes_set_dependency(&self, group: &str, path: &str) -> bool {
         let (was, is) =
             (text_of(self.before, path, keys::DEPENDS_ON_SET), text_of(self.after, path, keys::DEPENDS_ON_SET));
-        was != is || self.unsteady.contains(group) || self.unsteady.contains(was)
+        was != is || self.detached.contains(group) || self.detached.contains(was)
     }
 
     /// The groups that a group set or an affinity rule had, and those that it has.
@@ -119,41 +120,44 @@ impl Planner<'_> {
     }
 
     /// Makes everything hang together as it is to be.
-    pub(super) fn tighten(&mut self) {
+    pub(super) fn add_relations(&mut self) {
         let after = self.after;
-        self.owners();
-        for set in self.that_were(keys::GROUP_SETS, Fate::Changed).chain(self.that_were(keys::GROUP_SETS, Fate::Made)) {
+        self.update_owners();
+        for set in self
+            .keys_with_fate(keys::GROUP_SETS, Fate::Changed)
+            .chain(self.keys_with_fate(keys::GROUP_SETS, Fate::Made))
+        {
             let path = join(keys::GROUP_SETS, set);
             let (had, has) = self.members(&path);
             for group in has.into_iter().filter(|group| !had.contains(group)) {
                 self.push(&path, Command::GroupSet(GroupSetCommand::AddGroup { set: set.to_owned(), group }));
             }
         }
-        for family in &FAMILIES {
-            for key in objects(after, family.class) {
-                let path = join(family.class, key.name());
-                let had = match self.loosened.get(&path) {
-                    Some(left) => left.clone(),
-                    None => self.before.key(&path).map(|key| family.sets(key)).unwrap_or_default(),
+        for kind in &DEPENDENCY_CLASSES {
+            for key in objects(after, kind.class) {
+                let path = join(kind.class, key.name());
+                let had = match self.remaining_dependencies.get(&path) {
+                    Some(remaining) => remaining.clone(),
+                    None => self.before.key(&path).map(|key| kind.sets(key)).unwrap_or_default(),
                 };
-                let has = family.sets(key);
-                if normal(&had) != normal(&has) {
-                    self.push(&path, family.command(key.name(), &has));
+                let has = kind.sets(key);
+                if normalize(&had) != normalize(&has) {
+                    self.push(&path, kind.command(key.name(), &has));
                 }
             }
         }
         for key in objects(after, keys::GROUPS) {
             let path = join(keys::GROUPS, key.name());
             let set = text_of(after, &path, keys::DEPENDS_ON_SET);
-            if !set.is_empty() && self.changes_set(key.name(), &path) {
+            if !set.is_empty() && self.changes_set_dependency(key.name(), &path) {
                 let (group, change) = (key.name().to_owned(), GroupDependency::AddSet { set: set.to_owned() });
                 self.push(&path, Command::Group(GroupCommand::Depend { group, change }));
             }
         }
-        self.remote_sets();
+        self.update_remote_dependencies();
     }
 
-    fn owners(&mut self) {
+    fn update_owners(&mut self) {
         let after = self.after;
         let nodes: BTreeSet<String> = objects(after, keys::NODES).map(|node| node.name().to_owned()).collect();
         for object in self.changes {
@@ -164,9 +168,9 @@ impl Planner<'_> {
                     let owners = |key: &Key| -> Vec<String> {
                         list(key, keys::PREFERRED_OWNERS).iter().filter(|node| nodes.contains(*node)).cloned().collect()
                     };
-                    let wanted = owners(key);
-                    if had.map(owners).unwrap_or_default() != wanted {
-                        let command = GroupCommand::SetPreferredOwners { group: group.to_owned(), nodes: wanted };
+                    let desired = owners(key);
+                    if had.map(owners).unwrap_or_default() != desired {
+                        let command = GroupCommand::SetPreferredOwners { group: group.to_owned(), nodes: desired };
                         self.push(&object.path, Command::Group(command));
                     }
                 }
@@ -185,7 +189,7 @@ impl Planner<'_> {
     }
 
     /// Before anything is moved: a group is where all of its resources can run.
-    pub(super) fn new_possible_owners(&mut self) {
+    pub(super) fn add_possible_owners(&mut self) {
         let nodes: BTreeSet<String> = objects(self.after, keys::NODES).map(|node| node.name().to_owned()).collect();
         for object in self.changes {
             let (keys::RESOURCES, resource) = class_and_key(&object.path) else { continue };
@@ -200,7 +204,7 @@ impl Planner<'_> {
     }
 
     /// Sets of other clusters.
-    fn remote_sets(&mut self) {
+    fn update_remote_dependencies(&mut self) {
         for object in self.changes {
             let (keys::GROUP_SETS, set) = class_and_key(&object.path) else { continue };
             let Some(key) = self.after.key(&object.path) else { continue };

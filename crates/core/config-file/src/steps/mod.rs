@@ -4,9 +4,9 @@
 //! objects are made, moved and deleted, then everything comes that is new. Objects are named by their ids, so that no name has two meanings on
 //! the way.
 
+mod affinity_rules;
 mod dependencies;
 mod properties;
-mod rules;
 
 use crate::stored::{class_and_key, groups_of_resources, list, number, objects, text};
 use api::command::{
@@ -22,44 +22,45 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A command, and the object that it is about.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Step {
+pub struct PlannedCommand {
     pub command: Command,
     /// Of its key, as `Groups\ID`; empty for the cluster.
     pub path: String,
 }
 
 /// New groups begin on `owner`.
-pub fn steps(before: &Hive, after: &Hive, owner: NodeId, new_id: &mut dyn FnMut() -> Guid) -> Vec<Step> {
+pub fn plan_steps(before: &Hive, after: &Hive, owner: NodeId, new_id: &mut dyn FnMut() -> Guid) -> Vec<PlannedCommand> {
     let changes = changed_objects(before, after);
     if changes.is_empty() {
         return Vec::new();
     }
-    let made = creations(before, after, owner, new_id).into_iter();
-    let (rules, others): (Vec<Command>, Vec<Command>) = made.partition(|made| matches!(made, Command::Affinity(_)));
+    let created = creations(before, after, owner, new_id).into_iter();
+    let (rules, others): (Vec<Command>, Vec<Command>) =
+        created.partition(|created| matches!(created, Command::Affinity(_)));
     let mut planner = Planner {
         before,
         after,
         changes: &changes,
-        unsteady: unsteady(before, after, &changes),
-        loosened: BTreeMap::new(),
+        detached: detached(before, after, &changes),
+        remaining_dependencies: BTreeMap::new(),
         steps: Vec::new(),
     };
-    let quiet = planner.quiet_rules();
-    planner.loosen();
+    let disabled_rules = planner.disable_changing_rules();
+    planner.remove_relations();
     planner.delete(keys::AFFINITY_RULES);
     planner.delete(keys::RESOURCES);
     planner.rename();
     others.into_iter().for_each(|command| planner.push(&path_of(&command), command));
-    planner.new_possible_owners();
+    planner.add_possible_owners();
     planner.move_resources();
     planner.move_to_domains();
     [keys::GROUPS, keys::GROUP_SETS, keys::RESOURCE_TYPES].into_iter().for_each(|class| planner.delete(class));
     planner.delete_domains();
-    planner.properties(|class| class == keys::GROUP_SETS);
-    planner.tighten();
-    planner.change_rules(&quiet);
+    planner.update_properties(|class| class == keys::GROUP_SETS);
+    planner.add_relations();
+    planner.change_rules(&disabled_rules);
     rules.into_iter().for_each(|command| planner.push(&path_of(&command), command));
-    planner.properties(|class| class != keys::GROUP_SETS);
+    planner.update_properties(|class| class != keys::GROUP_SETS);
     planner.steps
 }
 
@@ -68,34 +69,34 @@ struct Planner<'a> {
     after: &'a Hive,
     changes: &'a [ChangedObject],
     /// Objects that nothing may depend on, and that depend on nothing, while the others change; by ids.
-    unsteady: BTreeSet<String>,
+    detached: BTreeSet<String>,
     /// What is left of dependencies that were reduced first, by the paths of their objects.
-    loosened: BTreeMap<String, Vec<Vec<String>>>,
-    steps: Vec<Step>,
+    remaining_dependencies: BTreeMap<String, Vec<Vec<String>>>,
+    steps: Vec<PlannedCommand>,
 }
 
 /// What is deleted or goes to another group; and global sets with their groups where anything of that changes: whatever is global waits only for
 /// what is global too.
-fn unsteady(before: &Hive, after: &Hive, changes: &[ChangedObject]) -> BTreeSet<String> {
+fn detached(before: &Hive, after: &Hive, changes: &[ChangedObject]) -> BTreeSet<String> {
     let deleted = changes.iter().filter(|object| object.fate == Fate::Deleted);
-    let mut unsteady: BTreeSet<String> = deleted.map(|object| class_and_key(&object.path).1.to_owned()).collect();
-    unsteady.extend(moved(before, after).into_iter().map(|(resource, _)| resource));
+    let mut detached: BTreeSet<String> = deleted.map(|object| class_and_key(&object.path).1.to_owned()).collect();
+    detached.extend(moved_resources(before, after).into_iter().map(|(resource, _)| resource));
     for object in changes {
         let (keys::GROUP_SETS, set) = class_and_key(&object.path) else { continue };
         let both: Vec<&Key> = [before, after].into_iter().filter_map(|hive| hive.key(&object.path)).collect();
-        let is_concerned = |name: &str| [dependencies::IS_GLOBAL, keys::CONTAINS].contains(&name);
+        let is_relevant = |name: &str| [dependencies::IS_GLOBAL, keys::CONTAINS].contains(&name);
         if both.iter().any(|key| number(key, dependencies::IS_GLOBAL) != 0)
-            && object.values.iter().any(|value| is_concerned(&value.name))
+            && object.values.iter().any(|value| is_relevant(&value.name))
         {
-            unsteady.insert(set.to_owned());
-            both.iter().for_each(|key| unsteady.extend(list(key, keys::CONTAINS).iter().cloned()));
+            detached.insert(set.to_owned());
+            both.iter().for_each(|key| detached.extend(list(key, keys::CONTAINS).iter().cloned()));
         }
     }
-    unsteady
+    detached
 }
 
 /// Resources with the groups to which they go.
-fn moved(before: &Hive, after: &Hive) -> Vec<(String, String)> {
+fn moved_resources(before: &Hive, after: &Hive) -> Vec<(String, String)> {
     let (was, is) = (groups_of_resources(before), groups_of_resources(after));
     is.into_iter().filter(|(resource, group)| was.get(resource).is_some_and(|was| was != group)).collect()
 }
@@ -117,11 +118,11 @@ fn path_of(command: &Command) -> String {
 
 impl<'a> Planner<'a> {
     fn push(&mut self, path: &str, command: Command) {
-        self.steps.push(Step { command, path: path.to_owned() });
+        self.steps.push(PlannedCommand { command, path: path.to_owned() });
     }
 
     /// The objects of a class that became this, by their keys.
-    fn that_were(&self, class: &str, fate: Fate) -> impl Iterator<Item = &'a str> + use<'a> {
+    fn keys_with_fate(&self, class: &str, fate: Fate) -> impl Iterator<Item = &'a str> + use<'a> {
         let changes = self.changes;
         let class = keys::CLASSES.iter().find(|known| **known == class).copied().unwrap_or_default();
         let of_class =
@@ -130,7 +131,7 @@ impl<'a> Planner<'a> {
     }
 
     fn delete(&mut self, class: &str) {
-        for key in self.that_were(class, Fate::Deleted) {
+        for key in self.keys_with_fate(class, Fate::Deleted) {
             let name = key.to_owned();
             let command = match class {
                 keys::AFFINITY_RULES => Command::Affinity(AffinityCommand::Delete { rule: name }),
@@ -148,7 +149,7 @@ impl<'a> Planner<'a> {
     fn delete_domains(&mut self) {
         let before = self.before;
         let kind = |key: &str| number_of(before, &join(keys::FAULT_DOMAINS, key), keys::FAULT_DOMAIN_TYPE);
-        let mut domains: Vec<&str> = self.that_were(keys::FAULT_DOMAINS, Fate::Deleted).collect();
+        let mut domains: Vec<&str> = self.keys_with_fate(keys::FAULT_DOMAINS, Fate::Deleted).collect();
         domains.sort_by_key(|key| std::cmp::Reverse(kind(key)));
         for key in domains {
             let command = FaultDomainCommand::Remove { domain: key.to_owned() };
@@ -167,7 +168,7 @@ impl<'a> Planner<'a> {
         ];
         let (before, after) = (self.before, self.after);
         for (class, rename) in RENAMES {
-            for key in self.that_were(class, Fate::Changed) {
+            for key in self.keys_with_fate(class, Fate::Changed) {
                 let path = join(class, key);
                 let name = |hive: &'a Hive| hive.key(&path).map_or("", |key| text(key, keys::NAME));
                 if name(before) != name(after) {
@@ -186,7 +187,7 @@ impl<'a> Planner<'a> {
     }
 
     fn move_resources(&mut self) {
-        for (resource, group) in moved(self.before, self.after) {
+        for (resource, group) in moved_resources(self.before, self.after) {
             let path = join(keys::RESOURCES, &resource);
             self.push(&path, Command::Resource(ResourceCommand::ChangeGroup { resource, group }));
         }
@@ -196,7 +197,7 @@ impl<'a> Planner<'a> {
     fn move_to_domains(&mut self) {
         let (before, after) = (self.before, self.after);
         let mut moves: Vec<(u32, String, String, &str)> = Vec::new();
-        for key in self.that_were(keys::FAULT_DOMAINS, Fate::Changed) {
+        for key in self.keys_with_fate(keys::FAULT_DOMAINS, Fate::Changed) {
             let path = join(keys::FAULT_DOMAINS, key);
             let (was, is) = (text_of(before, &path, keys::PARENT_ID), text_of(after, &path, keys::PARENT_ID));
             if was != is {

@@ -1,10 +1,10 @@
 //! Properties, and values that no command knows.
 
 use super::Planner;
+use crate::diff::DERIVED_VALUES;
+use crate::properties::{ExpectedType, PropertySchema};
 use crate::relations;
-use crate::settings::{Expected, Known};
 use crate::stored::{class_and_key, is_name, kind_of, text};
-use crate::telling::FOLLOWING;
 use api::command::{
     AffinityCommand, ClusterCommand, Command, FaultDomainCommand, GroupCommand, GroupSetCommand, NetworkCommand,
     NodeCommand, PropertyChange, PropertyScope, RegistryCommand, ResourceCommand, ResourceTypeCommand,
@@ -15,7 +15,7 @@ use model::hive::join;
 use model::property::{self, Access};
 
 /// How a value of an object is changed.
-enum Way {
+enum UpdateMethod {
     Property,
     /// As data, or as what only programs know of a resource type.
     Registry,
@@ -25,21 +25,21 @@ enum Way {
 
 impl Planner<'_> {
     /// Of the objects of these classes.
-    pub(super) fn properties(&mut self, is_turn: impl Fn(&str) -> bool) {
+    pub(super) fn update_properties(&mut self, is_selected: impl Fn(&str) -> bool) {
         for object in self.changes {
             let (class, key) = class_and_key(&object.path);
-            if object.fate == Fate::Deleted || !is_turn(class) {
+            if object.fate == Fate::Deleted || !is_selected(class) {
                 continue;
             }
             for scope in [PropertyScope::Common, PropertyScope::Private] {
                 let mut changes = Vec::new();
                 for value in object.values.iter().filter(|value| value.scope == scope) {
-                    match self.way(class, object, value) {
-                        Way::Property => {
+                    match self.update_method(class, object, value) {
+                        UpdateMethod::Property => {
                             changes.push(PropertyChange { name: value.name.clone(), value: value.after.clone() });
                         }
-                        Way::Registry => self.push(&object.path, registry(&object.path, value)),
-                        Way::Other => {}
+                        UpdateMethod::Registry => self.push(&object.path, registry_command(&object.path, value)),
+                        UpdateMethod::Other => {}
                     }
                 }
                 if !changes.is_empty() {
@@ -49,31 +49,33 @@ impl Planner<'_> {
         }
     }
 
-    fn way(&self, class: &'static str, object: &ChangedObject, value: &ChangedValue) -> Way {
+    fn update_method(&self, class: &'static str, object: &ChangedObject, value: &ChangedValue) -> UpdateMethod {
         let ChangedValue { scope, name, .. } = value;
-        let of_access = |access: Access| if access == Access::ReadWrite { Way::Property } else { Way::Other };
+        let of_access =
+            |access: Access| if access == Access::ReadWrite { UpdateMethod::Property } else { UpdateMethod::Other };
         if *scope == PropertyScope::Private {
             let type_name = match class {
                 keys::RESOURCES => self.after.key(&object.path).map_or("", |key| text(key, keys::TYPE)),
                 keys::RESOURCE_TYPES => class_and_key(&object.path).1,
-                _ => return Way::Property,
+                _ => return UpdateMethod::Property,
             };
             let of_type = self.after.key(&join(keys::RESOURCE_TYPES, type_name));
-            return match Known::of_resource(type_name, of_type).find_private(name).expected {
-                Expected::Row(row) => of_access(row.access),
-                _ => Way::Property,
+            return match PropertySchema::of_resource(type_name, of_type).find_private(name).expected {
+                ExpectedType::Row(row) => of_access(row.access),
+                _ => UpdateMethod::Property,
             };
         }
         let is_relation = relations::of_class(class).any(|relation| relation.value == name);
-        let follows = FOLLOWING.contains(&(class, name.as_str())) || name == keys::DLL_NAME;
-        if is_relation || follows || is_name(class, name) && class != keys::RESOURCE_TYPES {
-            return Way::Other;
+        let is_derived = DERIVED_VALUES.contains(&(class, name.as_str())) || name == keys::DLL_NAME;
+        if is_relation || is_derived || is_name(class, name) && class != keys::RESOURCE_TYPES {
+            return UpdateMethod::Other;
         }
-        property::find(property::table(kind_of(class)), name).map_or(Way::Registry, |row| of_access(row.access))
+        property::find(property::table(kind_of(class)), name)
+            .map_or(UpdateMethod::Registry, |row| of_access(row.access))
     }
 }
 
-fn registry(path: &str, value: &ChangedValue) -> Command {
+fn registry_command(path: &str, value: &ChangedValue) -> Command {
     let (path, name) = (path.to_owned(), value.name.clone());
     Command::Registry(match value.after.clone() {
         Some(value) => RegistryCommand::SetValue { path, name, value },

@@ -31,22 +31,22 @@ impl Default for Record {
 
 impl Record {
     /// A candidate asks for the vote (witness 2).
-    pub fn elect(self, candidate: VoterId, term: u64, log: LogEnd) -> Option<Record> {
-        let is_first = term > self.term || term == self.term && self.is_held_by(candidate);
-        let has_all = match self.vote {
+    pub fn grant_to_candidate(self, candidate: VoterId, term: u64, log: LogEnd) -> Option<Record> {
+        let is_term_available = term > self.term || term == self.term && self.is_held_by(candidate);
+        let is_up_to_date = match self.vote {
             Vote::Free(end) => log >= end,
             Vote::Held(holder) => holder == candidate || log.0 > self.term,
         };
-        (is_first && has_all).then_some(Record { term, vote: Vote::Held(candidate) })
+        (is_term_available && is_up_to_date).then_some(Record { term, vote: Vote::Held(candidate) })
     }
 
     /// The leader of a term needs the vote to go on (witness 3).
-    pub fn follow(self, leader: VoterId, term: u64) -> Option<Record> {
+    pub fn grant_to_leader(self, leader: VoterId, term: u64) -> Option<Record> {
         (term >= self.term).then_some(Record { term, vote: Vote::Held(leader) })
     }
 
     /// Its holder gives it back. `log`: all that it has acknowledged with it (witness 4).
-    pub fn give_back(self, log: LogEnd) -> Record {
+    pub fn release(self, log: LogEnd) -> Record {
         Record { vote: Vote::Free(log), ..self }
     }
 
@@ -80,29 +80,33 @@ mod tests {
     const B: VoterId = VoterId { node: NodeId(2), storage: 1 };
 
     #[test]
-    fn a_free_vote_goes_to_who_has_the_log() {
+    fn free_vote_requires_an_up_to_date_log() {
         let free = Record { term: 4, vote: Vote::Free((3, 10)) };
-        assert_eq!(free.elect(A, 5, (3, 10)), Some(Record { term: 5, vote: Vote::Held(A) }));
-        assert!(free.elect(A, 5, (4, 2)).is_some());
-        assert_eq!(free.elect(A, 5, (3, 9)), None);
-        assert_eq!(free.elect(A, 4, (3, 10)), None, "somebody else may have had it in this term");
+        assert_eq!(free.grant_to_candidate(A, 5, (3, 10)), Some(Record { term: 5, vote: Vote::Held(A) }));
+        assert!(free.grant_to_candidate(A, 5, (4, 2)).is_some());
+        assert_eq!(free.grant_to_candidate(A, 5, (3, 9)), None);
+        assert_eq!(free.grant_to_candidate(A, 4, (3, 10)), None, "somebody else may have had it in this term");
     }
 
     #[test]
-    fn a_held_vote_stays_with_its_holder_until_others_have_elected_a_leader() {
+    fn held_vote_stays_with_holder_until_a_later_leader() {
         let held = Record { term: 4, vote: Vote::Held(A) };
-        assert!(held.elect(A, 4, (1, 1)).is_some(), "it asks again");
-        assert!(held.elect(A, 9, (1, 1)).is_some());
-        assert_eq!(held.elect(B, 9, (4, 1_000)), None);
-        assert!(held.elect(B, 9, (5, 2)).is_some());
-        assert_eq!(held.elect(VoterId { storage: 2, ..A }, 9, (4, 1_000)), None, "its disk is another one");
+        assert!(held.grant_to_candidate(A, 4, (1, 1)).is_some(), "it asks again");
+        assert!(held.grant_to_candidate(A, 9, (1, 1)).is_some());
+        assert_eq!(held.grant_to_candidate(B, 9, (4, 1_000)), None);
+        assert!(held.grant_to_candidate(B, 9, (5, 2)).is_some());
+        assert_eq!(
+            held.grant_to_candidate(VoterId { storage: 2, ..A }, 9, (4, 1_000)),
+            None,
+            "its disk is another one"
+        );
     }
 
     #[test]
-    fn a_leader_gets_it_unless_there_is_a_later_one() {
+    fn leader_gets_vote_unless_record_has_later_term() {
         let held = Record { term: 4, vote: Vote::Held(A) };
-        assert_eq!(held.follow(B, 4), Some(Record { term: 4, vote: Vote::Held(B) }));
-        assert_eq!(held.follow(B, 3), None);
-        assert_eq!(held.give_back((4, 20)), Record { term: 4, vote: Vote::Free((4, 20)) });
+        assert_eq!(held.grant_to_leader(B, 4), Some(Record { term: 4, vote: Vote::Held(B) }));
+        assert_eq!(held.grant_to_leader(B, 3), None);
+        assert_eq!(held.release((4, 20)), Record { term: 4, vote: Vote::Free((4, 20)) });
     }
 }

@@ -3,31 +3,33 @@
 use consensus::io::{VoterChange, Voters};
 use model::VoterId;
 
-use crate::harness::{Cluster, Weather, voter};
+use crate::harness::{Cluster, FaultRates, voter};
 
 struct Read {
     node: VoterId,
-    life: u64,
+    incarnation: u64,
     ticket: u64,
-    at_least: u64,
+    min_index: u64,
 }
 
 fn check_reads(cluster: &mut Cluster, reads: &mut Vec<Read>) -> usize {
-    let mut answered = 0;
+    let mut completed = 0;
     reads.retain(|read| {
         let node = cluster.node(read.node);
-        if node.life != read.life || node.failed.contains(&read.ticket) {
+        if node.incarnation != read.incarnation || node.failed_reads.contains(&read.ticket) {
             return false;
         }
-        let Some((_, index)) = node.answered.iter().find(|(ticket, _)| *ticket == read.ticket) else { return true };
-        assert!(*index >= read.at_least, "a read at {index} misses the write at {}", read.at_least);
-        answered += 1;
+        let Some((_, index)) = node.completed_reads.iter().find(|(ticket, _)| *ticket == read.ticket) else {
+            return true;
+        };
+        assert!(*index >= read.min_index, "a read at {index} misses the write at {}", read.min_index);
+        completed += 1;
         false
     });
-    answered
+    completed
 }
 
-fn disturb(cluster: &mut Cluster, ids: &[VoterId]) {
+fn inject_random_fault(cluster: &mut Cluster, ids: &[VoterId]) {
     let id = ids[cluster.random.below(ids.len() as u64) as usize];
     let other = ids[cluster.random.below(ids.len() as u64) as usize];
     let up = cluster.node(id).log.is_some();
@@ -37,7 +39,7 @@ fn disturb(cluster: &mut Cluster, ids: &[VoterId]) {
         0 if up => cluster.crash(id),
         0..=2 if !up => cluster.start(id),
         1 => cluster.isolate(id),
-        2 => drop(cluster.cut.insert((id, other))),
+        2 => drop(cluster.blocked_links.insert((id, other))),
         3..=5 => cluster.heal(),
         6 if up && cluster.node(id).state.index > 0 => cluster.take_snapshot(id),
         7 if up => cluster.node(id).log().hasten_election(),
@@ -55,9 +57,9 @@ fn disturb(cluster: &mut Cluster, ids: &[VoterId]) {
         }
         _ => {
             let any = |cluster: &mut Cluster, end| cluster.random.below(end);
-            cluster.weather = Weather {
-                lose: any(cluster, 30),
-                double: any(cluster, 20),
+            cluster.fault_rates = FaultRates {
+                loss: any(cluster, 30),
+                duplication: any(cluster, 20),
                 delay_max: any(cluster, 15),
                 slow_disk: any(cluster, 90),
             };
@@ -73,26 +75,26 @@ fn run(seed: u64, steps: u64) -> (u64, usize) {
     cluster.add(5, Voters::default());
     let ids: Vec<VoterId> = cluster.nodes.keys().copied().collect();
     let mut reads = Vec::new();
-    let mut answered = 0;
+    let mut completed = 0;
     for ticket in 0..steps {
         if cluster.random.percent(4) {
-            disturb(&mut cluster, &ids);
+            inject_random_fault(&mut cluster, &ids);
         }
         let id = ids[cluster.random.below(5) as usize];
         if cluster.node(id).log.is_some() {
             let _ = cluster.node(id).log().propose(format!("{seed} {ticket}").into());
             let node = id;
-            let life = cluster.node(id).life;
+            let incarnation = cluster.node(id).incarnation;
             // What anybody applied so far was acknowledged to somebody.
-            reads.push(Read { node, life, ticket, at_least: cluster.commit_max });
+            reads.push(Read { node, incarnation, ticket, min_index: cluster.commit_max });
             cluster.node(id).log().read(ticket);
         }
         cluster.step();
-        answered += check_reads(&mut cluster, &mut reads);
+        completed += check_reads(&mut cluster, &mut reads);
     }
     // In good weather everything comes together again.
     cluster.heal();
-    cluster.weather = Weather::default();
+    cluster.fault_rates = FaultRates::default();
     for id in &ids {
         if cluster.node(*id).log.is_none() {
             cluster.start(*id);
@@ -106,26 +108,26 @@ fn run(seed: u64, steps: u64) -> (u64, usize) {
         Some([voters.voters, voters.learners].concat())
     };
     cluster.wait("the members to agree", |cluster| {
-        let goal = cluster.commit_max;
-        members(cluster).is_some_and(|members| members.iter().all(|id| cluster.nodes[id].state.index >= goal))
+        let target = cluster.commit_max;
+        members(cluster).is_some_and(|members| members.iter().all(|id| cluster.nodes[id].state.index >= target))
     });
     cluster.wait("the reads to come back", |cluster| {
-        answered += check_reads(cluster, &mut reads);
+        completed += check_reads(cluster, &mut reads);
         reads.is_empty()
     });
-    (cluster.commit_max, answered)
+    (cluster.commit_max, completed)
 }
 
 #[test]
-fn nothing_acknowledged_is_lost_and_nobody_disagrees() {
-    let (mut committed, mut answered) = (0, 0);
+fn chaos_preserves_acknowledged_writes_and_agreement() {
+    let (mut committed, mut completed) = (0, 0);
     for seed in 0..30 {
         let (entries, reads) = run(seed, 1500);
         committed += entries;
-        answered += reads;
+        completed += reads;
     }
     // The runs must have done something.
-    assert!(committed > 1500 && answered > 1500, "{committed} entries, {answered} reads");
+    assert!(committed > 1500 && completed > 1500, "{committed} entries, {completed} reads");
 }
 
 /// `CHAOS_SEEDS=10000 cargo test -p consensus --test log -- --ignored long_chaos`
@@ -139,7 +141,7 @@ fn long_chaos() {
 }
 
 #[test]
-fn a_seed_decides_everything() {
+fn chaos_run_is_deterministic() {
     assert_eq!(run(5, 800), run(5, 800));
     assert_eq!(voter(1).as_u64(), 1 << 32 | 1);
 }

@@ -2,17 +2,17 @@ use consensus::io::{Role, VoterChange};
 use model::VoterId;
 
 use crate::harness::{Cluster, ELECTION_TICKS_MAX, ELECTION_TICKS_MIN, voter};
-use crate::membership::change;
+use crate::voter_changes::change;
 
 #[test]
-fn one_node_alone_leads() {
+fn single_node_becomes_leader() {
     let (mut cluster, leader) = Cluster::with_leader(&[1], 1);
     assert_eq!(leader, voter(1));
     cluster.write_commands(10);
 }
 
 #[test]
-fn three_nodes_elect_one_in_about_an_election_timeout() {
+fn three_nodes_elect_a_leader_promptly() {
     for seed in 0..50 {
         let mut cluster = Cluster::new(&[1, 2, 3], seed);
         cluster.wait_for_leader();
@@ -21,20 +21,20 @@ fn three_nodes_elect_one_in_about_an_election_timeout() {
 }
 
 #[test]
-fn the_same_seed_gives_the_same_run() {
+fn same_seed_gives_same_run() {
     let run = |seed| {
         let mut cluster = Cluster::new(&[1, 2, 3, 4, 5], seed);
-        cluster.weather.lose = 20;
-        cluster.weather.delay_max = 5;
+        cluster.fault_rates.loss = 20;
+        cluster.fault_rates.delay_max = 5;
         cluster.run(500);
-        (cluster.leader(), cluster.kinds.clone(), cluster.nodes.values().map(|n| n.status()).collect::<Vec<_>>())
+        (cluster.leader(), cluster.sent_by_kind.clone(), cluster.nodes.values().map(|n| n.status()).collect::<Vec<_>>())
     };
     assert_eq!(run(7), run(7));
     assert_ne!(run(7), run(8));
 }
 
 #[test]
-fn the_others_elect_a_new_leader_when_it_dies() {
+fn leader_crash_triggers_election() {
     let (mut cluster, first) = Cluster::with_leader(&[1, 2, 3], 3);
     cluster.write_commands(5);
     cluster.crash(first);
@@ -45,7 +45,7 @@ fn the_others_elect_a_new_leader_when_it_dies() {
 
 /// The connection reset tells the followers that the leader is dead: they need not wait for the timeout.
 #[test]
-fn a_hastened_election_takes_a_few_ticks() {
+fn hastened_election_takes_a_few_ticks() {
     let mut slow = 0;
     for seed in 0..100 {
         let nodes: &[u32] = if seed % 2 == 0 { &[1, 2, 3] } else { &[1, 2, 3, 4, 5] };
@@ -72,24 +72,24 @@ fn a_hastened_election_takes_a_few_ticks() {
 
 /// A node that is cut off and comes back does not depose a leader that the others hear (Raft thesis 9.6).
 #[test]
-fn a_node_that_comes_back_does_not_disturb() {
+fn rejoining_node_does_not_depose_leader() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 4);
-    let away = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
+    let isolated = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
     let term = cluster.node(leader).status().term;
-    cluster.isolate(away);
+    cluster.isolate(isolated);
     cluster.run(20 * ELECTION_TICKS_MAX);
     cluster.write_commands(3);
     cluster.heal();
     cluster.wait_until_all_applied();
     cluster.run(3 * ELECTION_TICKS_MAX);
-    assert!(cluster.node(leader).leads());
+    assert!(cluster.node(leader).is_leader());
     assert_eq!(cluster.node(leader).status().term, term);
-    assert_eq!(cluster.node(away).status().leader, Some(leader));
+    assert_eq!(cluster.node(isolated).status().leader, Some(leader));
 }
 
 /// A false alarm: the follower thinks the leader is gone, the others still hear it.
 #[test]
-fn hastening_in_error_changes_nothing() {
+fn false_alarm_does_not_depose_leader() {
     for seed in 0..20 {
         let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], seed);
         let term = cluster.node(leader).status().term;
@@ -103,7 +103,7 @@ fn hastening_in_error_changes_nothing() {
 }
 
 #[test]
-fn a_leader_without_a_quorum_steps_down() {
+fn leader_without_quorum_steps_down() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 5);
     cluster.isolate(leader);
     let steps = cluster.wait("step-down", |cluster| cluster.node(leader).status().role != Role::Leader);
@@ -117,7 +117,7 @@ fn a_leader_without_a_quorum_steps_down() {
 }
 
 #[test]
-fn leadership_is_handed_over() {
+fn leadership_transfer_succeeds() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 6);
     cluster.write_commands(10);
     let to = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
@@ -130,7 +130,7 @@ fn leadership_is_handed_over() {
 }
 
 #[test]
-fn a_handover_to_a_dead_node_ends_by_itself() {
+fn transfer_to_dead_node_times_out() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 6);
     let to = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
     cluster.crash(to);
@@ -142,29 +142,29 @@ fn a_handover_to_a_dead_node_ends_by_itself() {
 
 /// It has two of four votes, and one node is gone: nobody else could get a majority.
 #[test]
-fn a_leader_that_needs_its_second_vote_stays() {
+fn leader_that_needs_its_second_vote_stays() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 7);
     change(&mut cluster, VoterChange::AddVoter(VoterId::second(leader)));
     cluster.wait_until_all_applied();
     let others: Vec<VoterId> = cluster.nodes.keys().copied().filter(|id| *id != leader).collect();
-    let (gone, heir) = (others[0], others[1]);
-    cluster.crash(gone);
+    let (crashed, next_leader) = (others[0], others[1]);
+    cluster.crash(crashed);
     cluster.run(2 * ELECTION_TICKS_MIN);
     let term = cluster.node(leader).status().term;
-    cluster.node(leader).log().transfer_leader(heir);
+    cluster.node(leader).log().transfer_leader(next_leader);
     cluster.write_commands(3);
     cluster.run(4 * ELECTION_TICKS_MAX);
-    assert_eq!((cluster.leader(), cluster.node(heir).status().term), (Some(leader), term));
-    cluster.start(gone);
+    assert_eq!((cluster.leader(), cluster.node(next_leader).status().term), (Some(leader), term));
+    cluster.start(crashed);
     cluster.wait_until_all_applied();
     cluster.run(ELECTION_TICKS_MIN);
-    cluster.node(leader).log().transfer_leader(heir);
-    cluster.wait("the other to lead", |cluster| cluster.leader() == Some(heir));
+    cluster.node(leader).log().transfer_leader(next_leader);
+    cluster.wait("the other to lead", |cluster| cluster.leader() == Some(next_leader));
 }
 
 /// It may be a copy, and the original has the same second vote.
 #[test]
-fn a_node_at_another_address_does_not_lead_with_its_second_vote() {
+fn address_mismatch_blocks_campaign_with_second_vote() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2], 7);
     change(&mut cluster, VoterChange::AddVoter(VoterId::second(leader)));
     cluster.wait_until_all_applied();
@@ -181,10 +181,10 @@ fn a_node_at_another_address_does_not_lead_with_its_second_vote() {
 
 /// `Status::term` is what the lease rules count on: it must be on disk.
 #[test]
-fn the_term_in_the_status_is_on_disk() {
+fn status_reports_persisted_term() {
     let mut cluster = Cluster::new(&[1, 2, 3], 9);
-    cluster.weather.slow_disk = 80;
-    cluster.weather.lose = 10;
+    cluster.fault_rates.slow_disk = 80;
+    cluster.fault_rates.loss = 10;
     for _ in 0..600 {
         cluster.step();
         for node in cluster.nodes.values() {

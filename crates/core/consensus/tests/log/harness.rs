@@ -95,15 +95,15 @@ pub(crate) fn write_batch(stored: &mut Stored, batch: &Persist) {
 pub(crate) struct Node {
     pub(crate) id: VoterId,
     founding: Voters,
-    pub(crate) life: u64,
+    pub(crate) incarnation: u64,
     /// `None` while it is down.
     pub(crate) log: Option<Consensus>,
     pub(crate) disk: Stored,
-    pub(crate) writing: VecDeque<Persist>,
+    pub(crate) pending_writes: VecDeque<Persist>,
     pub(crate) state: State,
     pub(crate) committed: Vec<LogEntry>,
-    pub(crate) answered: Vec<(u64, u64)>,
-    pub(crate) failed: Vec<u64>,
+    pub(crate) completed_reads: Vec<(u64, u64)>,
+    pub(crate) failed_reads: Vec<u64>,
     pub(crate) installs: usize,
 }
 
@@ -112,7 +112,7 @@ impl Node {
         self.log.as_ref().map(Consensus::status).unwrap_or_default()
     }
 
-    pub(crate) fn leads(&self) -> bool {
+    pub(crate) fn is_leader(&self) -> bool {
         self.status().role == Role::Leader
     }
 
@@ -123,9 +123,9 @@ impl Node {
 
 /// What the network and the disks do; all chances in percent.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Weather {
-    pub(crate) lose: u64,
-    pub(crate) double: u64,
+pub(crate) struct FaultRates {
+    pub(crate) loss: u64,
+    pub(crate) duplication: u64,
     pub(crate) delay_max: u64,
     pub(crate) slow_disk: u64,
 }
@@ -134,12 +134,12 @@ pub(crate) struct Cluster {
     seed: u64,
     pub(crate) random: Random,
     pub(crate) now: u64,
-    pub(crate) weather: Weather,
+    pub(crate) fault_rates: FaultRates,
     pub(crate) nodes: BTreeMap<VoterId, Node>,
     /// (arrival, number) to message.
     network: BTreeMap<(u64, u64), Message>,
     sent: u64,
-    pub(crate) cut: BTreeSet<(VoterId, VoterId)>,
+    pub(crate) blocked_links: BTreeSet<(VoterId, VoterId)>,
     leaders: BTreeMap<u64, VoterId>,
     entries: BTreeMap<u64, LogEntry>,
     states: BTreeMap<u64, State>,
@@ -147,7 +147,7 @@ pub(crate) struct Cluster {
     /// Kept in memory and on disk for slow followers when a snapshot is taken.
     pub(crate) keep_entries: u64,
     /// Everything that was ever sent, by kind.
-    pub(crate) kinds: BTreeMap<u32, u64>,
+    pub(crate) sent_by_kind: BTreeMap<u32, u64>,
     pub(crate) snapshots_lost: bool,
     /// Nodes whose disk was tampered with.
     pub(crate) damaged: BTreeSet<VoterId>,
@@ -159,17 +159,17 @@ impl Cluster {
             seed,
             random: Random::new(seed),
             now: 0,
-            weather: Weather::default(),
+            fault_rates: FaultRates::default(),
             nodes: BTreeMap::new(),
             network: BTreeMap::new(),
             sent: 0,
-            cut: BTreeSet::new(),
+            blocked_links: BTreeSet::new(),
             leaders: BTreeMap::new(),
             entries: BTreeMap::new(),
             states: BTreeMap::new(),
             commit_max: 0,
             keep_entries: 10,
-            kinds: BTreeMap::new(),
+            sent_by_kind: BTreeMap::new(),
             snapshots_lost: false,
             damaged: BTreeSet::new(),
         };
@@ -191,14 +191,14 @@ impl Cluster {
         let node = Node {
             id,
             founding,
-            life: 0,
+            incarnation: 0,
             log: None,
             disk: Stored::default(),
-            writing: VecDeque::new(),
+            pending_writes: VecDeque::new(),
             state: State::default(),
             committed: Vec::new(),
-            answered: Vec::new(),
-            failed: Vec::new(),
+            completed_reads: Vec::new(),
+            failed_reads: Vec::new(),
             installs: 0,
         };
         self.nodes.insert(id, node);
@@ -209,17 +209,17 @@ impl Cluster {
     pub(crate) fn crash(&mut self, id: VoterId) {
         let node = self.nodes.get_mut(&id).unwrap();
         node.log = None;
-        node.writing.clear();
+        node.pending_writes.clear();
         node.committed.clear();
     }
 
     pub(crate) fn start(&mut self, id: VoterId) {
         let node = self.nodes.get_mut(&id).unwrap();
-        node.life += 1;
+        node.incarnation += 1;
         let stored = node.disk.clone();
         node.state = stored.snapshot.as_ref().map_or(State::default(), |snapshot| State::decode(&snapshot.data));
-        let seed = self.seed ^ node.life << 32;
-        let config = consensus::Config { has_never_voted: node.life == 1, ..config(id, seed) };
+        let seed = self.seed ^ node.incarnation << 32;
+        let config = consensus::Config { has_never_voted: node.incarnation == 1, ..config(id, seed) };
         node.log = Some(Consensus::new(config, node.founding.clone(), stored).unwrap());
     }
 
@@ -230,13 +230,13 @@ impl Cluster {
     pub(crate) fn isolate(&mut self, id: VoterId) {
         let others: Vec<VoterId> = self.nodes.keys().copied().filter(|other| *other != id).collect();
         for other in others {
-            self.cut.insert((id, other));
-            self.cut.insert((other, id));
+            self.blocked_links.insert((id, other));
+            self.blocked_links.insert((other, id));
         }
     }
 
     pub(crate) fn heal(&mut self) {
-        self.cut.clear();
+        self.blocked_links.clear();
     }
 
     pub(crate) fn step(&mut self) {
@@ -246,34 +246,34 @@ impl Cluster {
             if let Some(log) = &mut self.node(*id).log {
                 log.tick();
             }
-            self.work(*id);
+            self.process_ready(*id);
         }
         let later = self.network.split_off(&(self.now + 1, 0));
         for (_, message) in std::mem::replace(&mut self.network, later) {
             let to = VoterId::from_u64(message.to);
             if self.nodes.get(&to).is_some_and(|node| node.log.is_some()) {
                 self.node(to).log().step(message);
-                self.work(to);
+                self.process_ready(to);
             }
         }
         for id in &ids {
-            self.write(*id);
-            self.work(*id);
+            self.complete_writes(*id);
+            self.process_ready(*id);
         }
         self.check_leaders();
     }
 
     /// Some of the batches under way reach the disk.
-    fn write(&mut self, id: VoterId) {
-        while !self.random.percent(self.weather.slow_disk) {
+    fn complete_writes(&mut self, id: VoterId) {
+        while !self.random.percent(self.fault_rates.slow_disk) {
             let node = self.nodes.get_mut(&id).unwrap();
-            let (Some(batch), Some(log)) = (node.writing.pop_front(), &mut node.log) else { return };
+            let (Some(batch), Some(log)) = (node.pending_writes.pop_front(), &mut node.log) else { return };
             write_batch(&mut node.disk, &batch);
             log.persisted(batch.number);
         }
     }
 
-    fn work(&mut self, id: VoterId) {
+    fn process_ready(&mut self, id: VoterId) {
         while self.node(id).log.is_some() {
             let lost = self.node(id).log().loss();
             assert!(lost.is_none() || self.damaged.contains(&id), "{id:?} lost nothing, and is told: {lost:?}");
@@ -290,7 +290,7 @@ impl Cluster {
             self.send(message);
         }
         let node = self.nodes.get_mut(&id).unwrap();
-        node.writing.extend(ready.persist);
+        node.pending_writes.extend(ready.persist);
         if let Some(snapshot) = ready.install {
             node.state = State::decode(&snapshot.data);
             assert_eq!(node.state.index, snapshot.index);
@@ -308,8 +308,8 @@ impl Cluster {
         }
         let (index, wanted) = (node.state.index, ready.snapshot_wanted);
         node.log().applied(index);
-        node.answered.extend(ready.reads);
-        node.failed.extend(ready.failed_reads);
+        node.completed_reads.extend(ready.reads);
+        node.failed_reads.extend(ready.failed_reads);
         if wanted {
             self.take_snapshot(id);
         }
@@ -331,10 +331,10 @@ impl Cluster {
 
     pub(crate) fn send(&mut self, message: Message) {
         let (from, to) = (VoterId::from_u64(message.from), VoterId::from_u64(message.to));
-        *self.kinds.entry(message.kind).or_default() += 1;
-        let lost = self.cut.contains(&(from, to))
+        *self.sent_by_kind.entry(message.kind).or_default() += 1;
+        let lost = self.blocked_links.contains(&(from, to))
             || !self.nodes.contains_key(&to)
-            || self.random.percent(self.weather.lose)
+            || self.random.percent(self.fault_rates.loss)
             || message.snapshot.is_some() && self.snapshots_lost;
         if message.snapshot.is_some() {
             self.node(from).log().report_snapshot(to, !lost);
@@ -342,10 +342,10 @@ impl Cluster {
         if lost {
             return;
         }
-        let copies = 1 + u64::from(self.random.percent(self.weather.double));
+        let copies = 1 + u64::from(self.random.percent(self.fault_rates.duplication));
         for _ in 0..copies {
             self.sent += 1;
-            let delay = 1 + self.random.below(self.weather.delay_max + 1);
+            let delay = 1 + self.random.below(self.fault_rates.delay_max + 1);
             self.network.insert((self.now + delay, self.sent), message.clone());
         }
     }
@@ -353,7 +353,7 @@ impl Cluster {
     fn check_leaders(&mut self) {
         for (id, node) in &self.nodes {
             let status = node.status();
-            if status.role == Role::Leader && node.writing.is_empty() {
+            if status.role == Role::Leader && node.pending_writes.is_empty() {
                 let leader = self.leaders.entry(status.term).or_insert(*id);
                 assert_eq!(leader, id, "two leaders in term {}", status.term);
             }
@@ -367,10 +367,10 @@ impl Cluster {
     }
 
     #[track_caller]
-    pub(crate) fn wait(&mut self, what: &str, mut condition: impl FnMut(&mut Cluster) -> bool) -> u64 {
+    pub(crate) fn wait(&mut self, description: &str, mut condition: impl FnMut(&mut Cluster) -> bool) -> u64 {
         let start = self.now;
         while !condition(self) {
-            assert!(self.now - start < 3000, "this did not happen: {what}");
+            assert!(self.now - start < 3000, "this did not happen: {description}");
             self.step();
         }
         self.now - start
@@ -390,7 +390,7 @@ impl Cluster {
     /// Commits this many commands and waits until the leader applied them.
     #[track_caller]
     pub(crate) fn write_commands(&mut self, count: usize) {
-        let goal = self.commit_max + count as u64;
+        let target = self.commit_max + count as u64;
         let mut left = count;
         self.wait("commands to commit", |cluster| {
             if let Some(leader) = cluster.leader() {
@@ -402,17 +402,17 @@ impl Cluster {
                     left -= 1;
                 }
             }
-            left == 0 && cluster.commit_max >= goal
+            left == 0 && cluster.commit_max >= target
         });
     }
 
     #[track_caller]
     pub(crate) fn wait_until_all_applied(&mut self) {
         self.wait("all nodes to apply everything", |cluster| {
-            let goal = cluster.commit_max;
+            let target = cluster.commit_max;
             let mut up =
                 cluster.nodes.values().filter(|node| node.log.as_ref().is_some_and(|log| log.loss().is_none()));
-            up.all(|node| node.state.index >= goal)
+            up.all(|node| node.state.index >= target)
         });
     }
 }

@@ -4,10 +4,10 @@ mod harness;
 
 mod chaos;
 mod elections;
-mod hostile;
-mod lost;
-mod membership;
+mod invalid_messages;
+mod log_loss;
 mod reads;
 mod replication;
 mod restarts;
 mod snapshots;
+mod voter_changes;

@@ -7,18 +7,18 @@ fn reads_see_every_acknowledged_write() {
     let ids: Vec<_> = cluster.nodes.keys().copied().collect();
     for ticket in 0..60 {
         cluster.write_commands(1);
-        let at_least = cluster.commit_max;
+        let min_index = cluster.commit_max;
         let id = ids[ticket as usize % 3];
         cluster.node(id).log().read(ticket);
-        cluster.wait("an answer", |cluster| cluster.node(id).answered.iter().any(|(t, _)| *t == ticket));
-        let (_, index) = *cluster.node(id).answered.last().unwrap();
-        assert!(index >= at_least, "{index} < {at_least}");
+        cluster.wait("an answer", |cluster| cluster.node(id).completed_reads.iter().any(|(t, _)| *t == ticket));
+        let (_, index) = *cluster.node(id).completed_reads.last().unwrap();
+        assert!(index >= min_index, "{index} < {min_index}");
     }
 }
 
 /// The old leader does not know yet that it was replaced: it must not answer.
 #[test]
-fn a_leader_that_was_cut_off_answers_no_read() {
+fn isolated_leader_serves_no_reads() {
     for seed in 0..20 {
         let (mut cluster, old) = Cluster::with_leader(&[1, 2, 3], seed);
         cluster.write_commands(1);
@@ -28,18 +28,18 @@ fn a_leader_that_was_cut_off_answers_no_read() {
         cluster.write_commands(1);
         let written = cluster.commit_max;
         cluster.node(old).log().read(2);
-        cluster.wait("both to fail", |cluster| cluster.node(old).failed.len() == 2);
-        assert_eq!(cluster.node(old).answered, []);
+        cluster.wait("both to fail", |cluster| cluster.node(old).failed_reads.len() == 2);
+        assert_eq!(cluster.node(old).completed_reads, []);
         cluster.heal();
         cluster.run(2 * ELECTION_TICKS_MIN);
         cluster.node(old).log().read(3);
-        cluster.wait("an answer", |cluster| !cluster.node(old).answered.is_empty());
-        assert!(cluster.node(old).answered[0].1 >= written);
+        cluster.wait("an answer", |cluster| !cluster.node(old).completed_reads.is_empty());
+        assert!(cluster.node(old).completed_reads[0].1 >= written);
     }
 }
 
 #[test]
-fn without_a_leader_a_read_fails_at_once() {
+fn read_without_leader_fails_immediately() {
     let mut cluster = Cluster::new(&[1, 2, 3], 1);
     let id = *cluster.nodes.keys().next().unwrap();
     cluster.node(id).log().read(9);
@@ -48,43 +48,43 @@ fn without_a_leader_a_read_fails_at_once() {
 }
 
 #[test]
-fn a_read_that_gets_no_answer_fails_after_an_election_timeout() {
+fn unanswered_read_fails_after_election_timeout() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 2);
     cluster.run(20);
     let follower = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
     // One way: the follower still hears the leader.
-    cluster.cut.insert((follower, leader));
+    cluster.blocked_links.insert((follower, leader));
     cluster.node(follower).log().read(5);
-    let steps = cluster.wait("failure", |cluster| cluster.node(follower).failed == [5]);
+    let steps = cluster.wait("failure", |cluster| cluster.node(follower).failed_reads == [5]);
     assert_eq!(steps, ELECTION_TICKS_MIN as u64);
 }
 
 /// A new leader cannot answer before it committed an entry of its own term (Raft 8); the question waits for that.
 #[test]
-fn a_read_at_a_new_leader_waits_for_its_first_commit() {
+fn read_waits_for_first_commit_of_new_leader() {
     let (mut cluster, first) = Cluster::with_leader(&[1, 2, 3], 3);
     cluster.write_commands(5);
     cluster.crash(first);
-    let leads = |cluster: &mut Cluster| cluster.nodes.values().find(|node| node.leads()).map(|node| node.id);
-    cluster.wait("a new leader", |cluster| leads(cluster).is_some());
-    let leader = leads(&mut cluster).unwrap();
+    let find_leader = |cluster: &mut Cluster| cluster.nodes.values().find(|node| node.is_leader()).map(|node| node.id);
+    cluster.wait("a new leader", |cluster| find_leader(cluster).is_some());
+    let leader = find_leader(&mut cluster).unwrap();
     assert!(!cluster.node(leader).status().own_term_committed);
     let written = cluster.commit_max;
     cluster.node(leader).log().read(1);
-    cluster.wait("an answer", |cluster| !cluster.node(leader).answered.is_empty());
-    assert!(cluster.node(leader).answered[0].1 > written);
-    assert_eq!(cluster.node(leader).failed, []);
+    cluster.wait("an answer", |cluster| !cluster.node(leader).completed_reads.is_empty());
+    assert!(cluster.node(leader).completed_reads[0].1 > written);
+    assert_eq!(cluster.node(leader).failed_reads, []);
 }
 
 /// A busy disk does not hold up the answer to a heartbeat, which promises nothing about entries.
 #[test]
-fn reads_do_not_wait_for_the_followers_disks() {
+fn reads_do_not_wait_for_follower_disks() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 4);
     cluster.run(20);
-    cluster.weather.slow_disk = 100;
+    cluster.fault_rates.slow_disk = 100;
     cluster.node(leader).log().propose("stuck".into()).unwrap();
     cluster.run(3);
     cluster.node(leader).log().read(1);
-    let steps = cluster.wait("an answer", |cluster| !cluster.node(leader).answered.is_empty());
+    let steps = cluster.wait("an answer", |cluster| !cluster.node(leader).completed_reads.is_empty());
     assert!(steps <= 4, "{steps}");
 }

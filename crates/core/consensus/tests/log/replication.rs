@@ -4,7 +4,7 @@ use consensus::io::{EntryKind, Role};
 use crate::harness::{Cluster, voter};
 
 #[test]
-fn every_node_applies_the_same_commands_in_order() {
+fn all_nodes_apply_the_same_commands_in_order() {
     let (mut cluster, _) = Cluster::with_leader(&[1, 2, 3, 4, 5], 1);
     cluster.write_commands(300);
     cluster.wait_until_all_applied();
@@ -13,7 +13,7 @@ fn every_node_applies_the_same_commands_in_order() {
 }
 
 #[test]
-fn a_follower_refuses_and_names_the_leader() {
+fn follower_refuses_proposal_and_names_leader() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 2);
     let follower = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
     let refused = cluster.node(follower).log().propose("no".into()).unwrap_err();
@@ -22,7 +22,7 @@ fn a_follower_refuses_and_names_the_leader() {
 
 /// Many proposals before one `ready` are one append message per follower and one batch for the disk.
 #[test]
-fn proposals_are_grouped() {
+fn proposals_are_batched() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 3);
     cluster.run(20);
     let log = cluster.node(leader).log();
@@ -37,7 +37,7 @@ fn proposals_are_grouped() {
 
 /// Raft thesis 10.2.1: the followers write at the same time as the leader.
 #[test]
-fn the_leader_sends_before_its_own_disk_has_it_and_several_batches_are_in_flight() {
+fn leader_pipelines_appends_before_persisting() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 4);
     cluster.run(20);
     let log = cluster.node(leader).log();
@@ -53,7 +53,7 @@ fn the_leader_sends_before_its_own_disk_has_it_and_several_batches_are_in_flight
 
 /// Raft 5.3: a follower answers only for what is on its disk.
 #[test]
-fn a_follower_answers_after_its_disk() {
+fn follower_responds_only_after_persisting() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 5);
     cluster.run(20);
     let follower = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
@@ -75,7 +75,7 @@ fn a_follower_answers_after_its_disk() {
 fn slow_disks_delay_but_lose_nothing() {
     for seed in 0..10 {
         let mut cluster = Cluster::new(&[1, 2, 3], seed);
-        cluster.weather.slow_disk = 70;
+        cluster.fault_rates.slow_disk = 70;
         cluster.wait_for_leader();
         cluster.write_commands(100);
         cluster.wait_until_all_applied();
@@ -108,7 +108,7 @@ fn uncommitted_entries_are_overwritten() {
 }
 
 #[test]
-fn the_founding_voters_are_entry_one() {
+fn founding_voters_are_entry_one() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 7);
     let first = &cluster.node(leader).committed[0];
     assert_eq!((first.index, first.kind, first.data.len()), (1, EntryKind::Voters, 0));
@@ -118,14 +118,14 @@ fn the_founding_voters_are_entry_one() {
 }
 
 #[test]
-fn large_commands_go_through() {
+fn large_commands_are_replicated() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 8);
     let large = Bytes::from(vec![7u8; 100_000]);
     for _ in 0..20 {
         cluster.node(leader).log().propose(large.clone()).unwrap();
     }
-    let goal = cluster.commit_max + 20;
-    cluster.wait("the large commands", |cluster| cluster.commit_max >= goal);
+    let target = cluster.commit_max + 20;
+    cluster.wait("the large commands", |cluster| cluster.commit_max >= target);
     cluster.wait_until_all_applied();
     let log = cluster.node(leader).log();
     let last = log.status().last_index;

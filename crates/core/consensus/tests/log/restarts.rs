@@ -4,7 +4,7 @@ use consensus::{Consensus, ConsensusError};
 use crate::harness::{Cluster, config, voter, voters};
 
 #[test]
-fn everything_acknowledged_survives_a_restart_of_all() {
+fn acknowledged_entries_survive_full_restart() {
     for seed in 0..20 {
         let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], seed);
         cluster.write_commands(40);
@@ -28,7 +28,7 @@ fn everything_acknowledged_survives_a_restart_of_all() {
 }
 
 #[test]
-fn a_vote_is_remembered() {
+fn vote_is_persisted() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 1);
     cluster.run(10);
     let voted = cluster.nodes.values().filter(|node| node.disk.vote.voted_for == leader.as_u64()).count();
@@ -48,7 +48,7 @@ fn open(stored: Stored) -> Result<Consensus, ConsensusError> {
 }
 
 #[test]
-fn a_log_that_is_none_is_refused() {
+fn invalid_stored_log_is_refused() {
     let vote = Vote { term: 3, voted_for: 0, commit: 0 };
     let refused = [
         Stored { vote, snapshot: None, entries: vec![entry(3, 2)] },
@@ -74,7 +74,7 @@ fn a_log_that_is_none_is_refused() {
 }
 
 #[test]
-fn a_log_may_begin_before_its_snapshot() {
+fn log_may_overlap_its_snapshot() {
     let vote = Vote { term: 3, voted_for: 0, commit: 9 };
     let entries = (5..=14).map(|index| entry(index, 2)).collect();
     let mut log = open(Stored { vote, snapshot: snapshot(10, 2), entries }).unwrap();
@@ -87,7 +87,7 @@ fn a_log_may_begin_before_its_snapshot() {
 }
 
 #[test]
-fn settings_that_contradict_each_other_are_refused() {
+fn inconsistent_settings_are_refused() {
     let good = config(voter(1), 1);
     let bad = [
         consensus::Config { heartbeat_ticks: 0, ..good.clone() },

@@ -3,67 +3,67 @@ use consensus::io::{VoterChange, Voters};
 use crate::harness::{Cluster, voter};
 
 #[test]
-fn a_follower_that_is_far_behind_gets_a_snapshot_and_the_rest() {
+fn lagging_follower_catches_up_from_snapshot() {
     for seed in 0..20 {
         let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], seed);
-        let away = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
-        cluster.crash(away);
+        let lagging = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
+        cluster.crash(lagging);
         cluster.write_commands(300);
-        let ids: Vec<_> = cluster.nodes.keys().copied().filter(|id| *id != away).collect();
+        let ids: Vec<_> = cluster.nodes.keys().copied().filter(|id| *id != lagging).collect();
         for id in ids {
             cluster.take_snapshot(id);
         }
         cluster.write_commands(20);
-        cluster.start(away);
+        cluster.start(lagging);
         cluster.wait_until_all_applied();
-        assert_eq!(cluster.node(away).installs, 1);
-        assert_eq!(cluster.nodes[&away].state, cluster.nodes[&leader].state);
+        assert_eq!(cluster.node(lagging).installs, 1);
+        assert_eq!(cluster.nodes[&lagging].state, cluster.nodes[&leader].state);
         // And it can vote and lead with what it has.
-        cluster.node(leader).log().transfer_leader(away);
-        cluster.wait("it to lead", |cluster| cluster.leader() == Some(away));
-        cluster.crash(away);
-        cluster.start(away);
+        cluster.node(leader).log().transfer_leader(lagging);
+        cluster.wait("it to lead", |cluster| cluster.leader() == Some(lagging));
+        cluster.crash(lagging);
+        cluster.start(lagging);
         cluster.write_commands(3);
         cluster.wait_until_all_applied();
     }
 }
 
 #[test]
-fn a_lost_snapshot_is_sent_again() {
+fn lost_snapshot_is_resent() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 1);
-    let away = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
-    cluster.crash(away);
+    let lagging = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
+    cluster.crash(lagging);
     cluster.write_commands(100);
     cluster.take_snapshot(leader);
     cluster.snapshots_lost = true;
-    cluster.start(away);
+    cluster.start(lagging);
     cluster.run(100);
-    assert_eq!(cluster.node(away).installs, 0);
+    assert_eq!(cluster.node(lagging).installs, 0);
     cluster.snapshots_lost = false;
     cluster.wait_until_all_applied();
-    assert_eq!(cluster.node(away).installs, 1);
+    assert_eq!(cluster.node(lagging).installs, 1);
 }
 
 /// The transport never told what became of the snapshot, but that the connection broke.
 #[test]
-fn a_broken_connection_fails_a_snapshot_under_way() {
+fn broken_connection_fails_snapshot_in_flight() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 2);
-    let away = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
-    cluster.crash(away);
+    let lagging = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
+    cluster.crash(lagging);
     cluster.write_commands(100);
     cluster.take_snapshot(leader);
     cluster.run(50);
-    cluster.start(away);
-    cluster.wait("a snapshot to be sent", |cluster| cluster.kinds.contains_key(&7));
-    cluster.crash(away);
-    cluster.node(leader).log().report_unreachable(away);
-    cluster.start(away);
+    cluster.start(lagging);
+    cluster.wait("a snapshot to be sent", |cluster| cluster.sent_by_kind.contains_key(&7));
+    cluster.crash(lagging);
+    cluster.node(leader).log().report_unreachable(lagging);
+    cluster.start(lagging);
     cluster.wait_until_all_applied();
 }
 
 /// The caller is asked for a snapshot when there is none to send, and it is not kept in memory forever.
 #[test]
-fn a_snapshot_is_wanted_offered_and_let_go() {
+fn snapshot_is_requested_again_after_offer_expires() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 3);
     cluster.write_commands(10);
     cluster.take_snapshot(leader);
@@ -77,19 +77,20 @@ fn a_snapshot_is_wanted_offered_and_let_go() {
 
 /// The state is replaced only when the snapshot is on disk, and nothing is acknowledged before.
 #[test]
-fn a_snapshot_is_installed_after_it_is_on_disk() {
+fn snapshot_is_installed_after_it_is_persisted() {
     let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 4);
-    let away = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
-    cluster.crash(away);
+    let lagging = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
+    cluster.crash(lagging);
     cluster.write_commands(100);
     cluster.take_snapshot(leader);
-    cluster.weather.slow_disk = 100;
-    cluster.start(away);
-    cluster.wait("the batch", |cluster| cluster.node(away).writing.iter().any(|batch| batch.snapshot.is_some()));
+    cluster.fault_rates.slow_disk = 100;
+    cluster.start(lagging);
+    cluster
+        .wait("the batch", |cluster| cluster.node(lagging).pending_writes.iter().any(|batch| batch.snapshot.is_some()));
     cluster.run(200);
-    assert_eq!(cluster.node(away).installs, 0);
-    assert!(cluster.node(away).state.index < 10);
-    cluster.weather.slow_disk = 0;
+    assert_eq!(cluster.node(lagging).installs, 0);
+    assert!(cluster.node(lagging).state.index < 10);
+    cluster.fault_rates.slow_disk = 0;
     cluster.wait_until_all_applied();
-    assert_eq!(cluster.node(away).installs, 1);
+    assert_eq!(cluster.node(lagging).installs, 1);
 }

@@ -1,91 +1,91 @@
 //! A voter that is no node, in the rounds of a leader (witness 5).
 
-use crate::bench::{Bench, L, node};
-use membership::Broken;
-use membership::input::{ExtraVoter, Speaks};
+use crate::fixture::{Fixture, L, node};
+use membership::InjectedFaults;
+use membership::input::{ExtraVoter, ExtraVoterAck};
 use membership::output::Output;
 use model::VoterId;
 
 /// Node 1 of two, with one more voter.
-fn bench(voter: VoterId) -> Bench {
-    let mut bench = Bench::with(2, Broken::default());
-    bench.view.extra = Some(ExtraVoter { voter, speaks: None });
-    bench.tell_consensus();
-    bench
+fn with_extra_voter(voter: VoterId) -> Fixture {
+    let mut fixture = Fixture::with(2, InjectedFaults::default());
+    fixture.view.extra = Some(ExtraVoter { voter, ack: None });
+    fixture.send_consensus();
+    fixture
 }
 
-fn speaks(bench: &mut Bench, speaks: Option<Speaks>) {
-    let extra = bench.view.extra.expect("there is one");
-    bench.view.extra = Some(ExtraVoter { speaks, ..extra });
-    bench.tell_consensus();
+fn set_extra_ack(fixture: &mut Fixture, ack: Option<ExtraVoterAck>) {
+    let extra = fixture.view.extra.expect("there is one");
+    fixture.view.extra = Some(ExtraVoter { ack, ..extra });
+    fixture.send_consensus();
 }
 
 #[test]
-fn the_witness_makes_a_majority_while_the_leader_has_its_vote() {
-    let mut bench = bench(VoterId::witness(1, 1));
-    bench.pass(100);
-    bench.lead(2);
-    bench.apply_own_term();
-    bench.pass(500);
-    assert_eq!(bench.machine.quorum_confirmed(), None, "nobody has answered");
-    speaks(&mut bench, Some(Speaks::Since(model::BootTime(0))));
-    let confirmed = bench.machine.quorum_confirmed().expect("two of three");
-    assert!(bench.machine.lease().is_some(), "its own lease rests on that");
-    speaks(&mut bench, None);
-    bench.pass(500);
+fn witness_counts_while_leader_has_its_vote() {
+    let mut fixture = with_extra_voter(VoterId::witness(1, 1));
+    fixture.advance(100);
+    fixture.become_leader(2);
+    fixture.apply_own_term();
+    fixture.advance(500);
+    assert_eq!(fixture.machine.quorum_confirmed(), None, "nobody has answered");
+    set_extra_ack(&mut fixture, Some(ExtraVoterAck::Witness(model::BootTime(0))));
+    let confirmed = fixture.machine.quorum_confirmed().expect("two of three");
+    assert!(fixture.machine.lease().is_some(), "its own lease rests on that");
+    set_extra_ack(&mut fixture, None);
+    fixture.advance(500);
     // One round may have begun while it spoke.
-    assert!(bench.machine.quorum_confirmed().expect("as before") <= confirmed.plus_ms(100));
+    assert!(fixture.machine.quorum_confirmed().expect("as before") <= confirmed.plus_ms(100));
 }
 
 /// `lower`: since when, in milliseconds after the beginning, the leader has had a vote that somebody else had before.
 fn removed_after_ms(lower: Option<u64>) -> u64 {
-    let mut bench = bench(VoterId::witness(1, 1));
-    bench.pass(5_000);
-    let begun = bench.now;
-    bench.lead(2);
-    bench.apply_own_term();
-    let lower = lower.map_or(model::BootTime(0), |ms| begun.plus_ms(ms));
-    speaks(&mut bench, Some(Speaks::Since(lower)));
-    while bench.downs().is_empty() {
-        bench.pass(10);
+    let mut fixture = with_extra_voter(VoterId::witness(1, 1));
+    fixture.advance(5_000);
+    let started_at = fixture.now;
+    fixture.become_leader(2);
+    fixture.apply_own_term();
+    let lower = lower.map_or(model::BootTime(0), |ms| started_at.plus_ms(ms));
+    set_extra_ack(&mut fixture, Some(ExtraVoterAck::Witness(lower)));
+    while fixture.removals().is_empty() {
+        fixture.advance(10);
     }
-    assert_eq!(bench.downs()[0].0, node(2));
-    bench.now.since_ns(begun) / 1_000_000
+    assert_eq!(fixture.removals()[0].0, node(2));
+    fixture.now.since_ns(started_at) / 1_000_000
 }
 
 #[test]
-fn leases_that_may_rest_on_a_vote_that_was_taken_over_are_waited_for() {
+fn vote_taken_from_another_holder_delays_removal() {
     let usual = removed_after_ms(None);
     assert!(removed_after_ms(Some(0)) >= L + L / 4);
     assert!(removed_after_ms(Some(0)) > usual, "{usual}");
 }
 
 #[test]
-fn a_second_vote_says_no_more_than_its_node() {
-    let mut bench = bench(VoterId::second(VoterId { node: node(1), storage: 1 }));
-    bench.pass(100);
-    speaks(&mut bench, Some(Speaks::AsThisNode));
-    bench.lead(2);
-    bench.apply_own_term();
-    assert!(bench.machine.quorum_confirmed().is_some());
-    assert!(bench.machine.lease().is_some());
+fn second_vote_acks_with_its_node() {
+    let mut fixture = with_extra_voter(VoterId::second(VoterId { node: node(1), storage: 1 }));
+    fixture.advance(100);
+    set_extra_ack(&mut fixture, Some(ExtraVoterAck::SecondVote));
+    fixture.become_leader(2);
+    fixture.apply_own_term();
+    assert!(fixture.machine.quorum_confirmed().is_some());
+    assert!(fixture.machine.lease().is_some());
 }
 
 #[test]
-fn a_voter_that_answers_no_round_is_reported_until_it_answers() {
-    let mut bench = bench(VoterId::witness(1, 1));
-    let reported = |bench: &Bench| {
-        bench.outputs.iter().rev().find_map(|output| match output {
+fn unresponsive_voter_is_reported_until_it_acks() {
+    let mut fixture = with_extra_voter(VoterId::witness(1, 1));
+    let reported = |fixture: &Fixture| {
+        fixture.outputs.iter().rev().find_map(|output| match output {
             Output::Unresponsive(voters) => Some(voters.clone()),
             _ => None,
         })
     };
-    bench.lead(2);
-    bench.apply_own_term();
-    bench.pass(L / 5 - 1);
-    assert_eq!(reported(&bench), None);
-    bench.pass(50);
-    assert_eq!(reported(&bench), Some(vec![node(2)]));
-    bench.ack_latest(2);
-    assert_eq!(reported(&bench), Some(Vec::new()));
+    fixture.become_leader(2);
+    fixture.apply_own_term();
+    fixture.advance(L / 5 - 1);
+    assert_eq!(reported(&fixture), None);
+    fixture.advance(50);
+    assert_eq!(reported(&fixture), Some(vec![node(2)]));
+    fixture.ack_latest(2);
+    assert_eq!(reported(&fixture), Some(Vec::new()));
 }

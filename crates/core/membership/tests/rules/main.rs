@@ -1,10 +1,10 @@
 //! One test per rule of docs/decisions/0002-leases.md, at the machine's boundary.
 
-mod bench;
+mod arbitrary_input;
 mod extra_voter;
+mod fixture;
 mod grants;
 mod hand_over;
-mod hostile;
 mod lease;
-mod many;
+mod relay;
 mod removal;

@@ -25,7 +25,7 @@ pub(crate) enum Command {
 }
 
 /// So many times longer is a lease between two sites.
-const FARTHER: u64 = 3;
+const CROSS_SITE_FACTOR: u64 = 3;
 
 /// H.
 pub(crate) const LONG_MS: u64 = 6_000;
@@ -34,7 +34,7 @@ pub(crate) const LONG_MS: u64 = 6_000;
 struct HandOver {
     number: u32,
     /// The (real) time of the entry that began it, and of the one that ended it.
-    begun: u64,
+    started_at: u64,
     ended: Option<u64>,
 }
 
@@ -125,7 +125,7 @@ impl Applied {
             Command::HandOver(node, incarnation, number) => {
                 let newer = self.hand_overs.get(node).is_none_or(|last| last.number < *number);
                 if newer && self.active.get(node) == Some(&Some(*incarnation)) {
-                    self.hand_overs.insert(*node, HandOver { number: *number, begun: time, ended: None });
+                    self.hand_overs.insert(*node, HandOver { number: *number, started_at: time, ended: None });
                 }
             }
             Command::HandedOver(node, incarnation, number) => {
@@ -144,26 +144,26 @@ impl Applied {
 
     /// `has_two_sites`: odd and even nodes are far from each other.
     pub(crate) fn members_view(&self, me: NodeId, has_two_sites: bool, time: u64) -> MembersView {
-        let (lease_ms, farther) = (self.lease_ms(), if has_two_sites { FARTHER } else { 1 });
-        let over = |pair: &&[(u64, u64)]| pair[1].1 + 2 * farther * pair[0].0 * MS > time;
-        let ended = self.leases.windows(2).filter(over).map(|pair| pair[0].0);
+        let (lease_ms, factor) = (self.lease_ms(), if has_two_sites { CROSS_SITE_FACTOR } else { 1 });
+        let may_still_run = |pair: &&[(u64, u64)]| pair[1].1 + 2 * factor * pair[0].0 * MS > time;
+        let ended = self.leases.windows(2).filter(may_still_run).map(|pair| pair[0].0);
         let is_far = |node: &&NodeId| has_two_sites && node.0 % 2 != me.0 % 2;
         MembersView {
             members: self.active.iter().map(|(node, active)| Member { node: *node, active: *active }).collect(),
             delay_ms: lease_ms / 4,
             lease_ms,
-            distant: self.active.keys().filter(is_far).map(|node| (*node, farther * lease_ms)).collect(),
-            longest_lease_ms: farther * ended.chain([lease_ms]).max().expect("there is one"),
+            distant: self.active.keys().filter(is_far).map(|node| (*node, factor * lease_ms)).collect(),
+            longest_lease_ms: factor * ended.chain([lease_ms]).max().expect("there is one"),
             own_leases: self.own_leases(time),
-            are_many: false,
+            uses_relays: false,
         }
     }
 
     /// A hand-over ends by itself after 2 H, and is forgotten as long after its end (leases 17).
     fn own_leases(&self, time: u64) -> Vec<OwnLease> {
         let twice = 2 * LONG_MS * MS;
-        let own = self.hand_overs.iter().filter_map(|(node, HandOver { number, begun, ended })| {
-            let ended = ended.unwrap_or(u64::MAX).min(begun + twice);
+        let own = self.hand_overs.iter().filter_map(|(node, HandOver { number, started_at, ended })| {
+            let ended = ended.unwrap_or(u64::MAX).min(started_at + twice);
             let lease_ms = if time < ended { LONG_MS } else { self.lease_ms() };
             let own = OwnLease { node: *node, hand_over: *number, lease_ms, longest_lease_ms: LONG_MS };
             (time < ended + twice).then_some(own)

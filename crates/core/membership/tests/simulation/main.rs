@@ -6,10 +6,10 @@ mod log;
 mod random;
 mod world;
 
-use membership::Broken;
+use membership::InjectedFaults;
 use world::{Counts, Misuse, Options, World};
 
-const SOUND: Broken = Broken {
+const NO_FAULTS: InjectedFaults = InjectedFaults {
     acknowledge_lower_terms: false,
     grant_without_round: false,
     grant_while_removing: false,
@@ -19,11 +19,11 @@ const SOUND: Broken = Broken {
     remove_before_lease_end: false,
     lease_from_receipt: false,
     ignore_own_leases: false,
-    believe_predecessors_grant: false,
-    grant_to_who_is_behind: false,
+    accept_predecessors_grant: false,
+    grant_to_lagging_node: false,
     forget_long_lease: false,
     forget_distance: false,
-    answer_what_is_brought: false,
+    grant_relayed_renewals: false,
 };
 
 const SAFETY: Options = Options {
@@ -33,7 +33,7 @@ const SAFETY: Options = Options {
     horizon_ms: 20_000,
     chaos: true,
     rejoins: false,
-    broken: SOUND,
+    faults: NO_FAULTS,
     misuse: Misuse::None,
 };
 
@@ -56,7 +56,7 @@ fn options_of(seed: u64, options: Options) -> Options {
 }
 
 #[test]
-fn nobody_is_removed_before_it_let_go() {
+fn no_node_is_removed_before_it_has_released() {
     let mut total = Counts::default();
     for seed in 0..seeds(60) {
         let mut world = World::new(seed, options_of(seed, SAFETY));
@@ -92,7 +92,11 @@ fn healthy_nodes_keep_their_leases() {
         if let Err(violation) = world.run() {
             panic!("seed {seed}: {violation}");
         }
-        assert!(world.held() + 1 >= options.nodes as usize, "seed {seed}: {} hold a lease at the end", world.held());
+        assert!(
+            world.lease_holders() + 1 >= options.nodes as usize,
+            "seed {seed}: {} hold a lease at the end",
+            world.lease_holders()
+        );
         elections += world.counts.elections;
     }
     assert!(elections > seeds(12) * 2, "only {elections} elections");
@@ -100,7 +104,7 @@ fn healthy_nodes_keep_their_leases() {
 
 /// Also the way to replay a seed: see the head of this file.
 #[test]
-fn one_seed_keeps_the_rules_and_gives_the_same_run_again() {
+fn one_seed_is_safe_and_deterministic() {
     let seed = std::env::var("SEED").map_or(17, |text| text.parse().expect("SEED is a number"));
     let options = if std::env::var_os("QUIET").is_some() { QUIET } else { SAFETY };
     let run = || {
@@ -117,7 +121,7 @@ fn one_seed_keeps_the_rules_and_gives_the_same_run_again() {
 }
 
 /// The first seed whose run shows the fault.
-fn caught(name: &str, options: Options) -> u64 {
+fn assert_caught(name: &str, options: Options) -> u64 {
     let limit = seeds(1_000);
     for seed in 0..limit {
         if let Err(violation) = World::new(seed, options_of(seed, options)).run() {
@@ -128,56 +132,56 @@ fn caught(name: &str, options: Options) -> u64 {
     panic!("{name}: not caught in {limit} seeds");
 }
 
-fn caught_broken(name: &str, broken: Broken) {
-    caught(name, Options { broken, ..SAFETY });
+fn assert_fault_caught(name: &str, faults: InjectedFaults) {
+    assert_caught(name, Options { faults, ..SAFETY });
 }
 
 #[test]
 fn canary_forget_long_lease() {
-    caught_broken("forget_long_lease", Broken { forget_long_lease: true, ..SOUND });
+    assert_fault_caught("forget_long_lease", InjectedFaults { forget_long_lease: true, ..NO_FAULTS });
 }
 
 #[test]
-fn canary_answer_what_is_brought() {
-    caught_broken("answer_what_is_brought", Broken { answer_what_is_brought: true, ..SOUND });
+fn canary_grant_relayed_renewals() {
+    assert_fault_caught("answer_what_is_brought", InjectedFaults { grant_relayed_renewals: true, ..NO_FAULTS });
 }
 
 #[test]
-fn canary_grant_to_who_is_behind() {
-    caught_broken("grant_to_who_is_behind", Broken { grant_to_who_is_behind: true, ..SOUND });
+fn canary_grant_to_lagging_node() {
+    assert_fault_caught("grant_to_who_is_behind", InjectedFaults { grant_to_lagging_node: true, ..NO_FAULTS });
 }
 
 #[test]
 fn canary_grant_without_round() {
-    caught_broken("grant_without_round", Broken { grant_without_round: true, ..SOUND });
+    assert_fault_caught("grant_without_round", InjectedFaults { grant_without_round: true, ..NO_FAULTS });
 }
 
 #[test]
 fn canary_grant_while_removing() {
-    caught_broken("grant_while_removing", Broken { grant_while_removing: true, ..SOUND });
+    assert_fault_caught("grant_while_removing", InjectedFaults { grant_while_removing: true, ..NO_FAULTS });
 }
 
 #[test]
 fn canary_skip_inherited_bound() {
-    caught_broken("skip_inherited_bound", Broken { skip_inherited_bound: true, ..SOUND });
+    assert_fault_caught("skip_inherited_bound", InjectedFaults { skip_inherited_bound: true, ..NO_FAULTS });
 }
 
 #[test]
 fn canary_remove_before_lease_end() {
-    caught_broken("remove_before_lease_end", Broken { remove_before_lease_end: true, ..SOUND });
+    assert_fault_caught("remove_before_lease_end", InjectedFaults { remove_before_lease_end: true, ..NO_FAULTS });
 }
 
 #[test]
 fn canary_lease_from_receipt() {
-    caught_broken("lease_from_receipt", Broken { lease_from_receipt: true, ..SOUND });
+    assert_fault_caught("lease_from_receipt", InjectedFaults { lease_from_receipt: true, ..NO_FAULTS });
 }
 
 #[test]
 fn canary_removal_proposed_in_a_later_term() {
-    caught("ProposesInAnyTerm", Options { misuse: Misuse::ProposesInAnyTerm, ..SAFETY });
+    assert_caught("ProposesInAnyTerm", Options { misuse: Misuse::ProposesInAnyTerm, ..SAFETY });
 }
 
 #[test]
-fn canary_settled_before_it_knows_who_is_active() {
-    caught("ConsensusBeforeMembers", Options { misuse: Misuse::ConsensusBeforeMembers, ..SAFETY });
+fn canary_consensus_before_members() {
+    assert_caught("ConsensusBeforeMembers", Options { misuse: Misuse::ConsensusBeforeMembers, ..SAFETY });
 }

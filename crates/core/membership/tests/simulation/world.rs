@@ -4,7 +4,7 @@
 //! ended in real time, and none holds anything after its removal (leases C1 to C3).
 
 mod elections;
-mod trouble;
+mod faults;
 
 use crate::log::{Applied, Command, Disk, Leader, Log};
 use crate::random::Random;
@@ -12,7 +12,7 @@ use membership::input::{ConsensusView, Input, MembersView};
 use membership::message::Message;
 use membership::output::Output;
 use membership::timing::release_ms;
-use membership::{Broken, Config, Machine};
+use membership::{Config, InjectedFaults, Machine};
 use model::{BootTime, Incarnation, NodeId};
 use std::collections::BTreeMap;
 
@@ -34,7 +34,7 @@ pub(crate) struct Options {
     pub(crate) chaos: bool,
     /// The state lets an incarnation join again after its end.
     pub(crate) rejoins: bool,
-    pub(crate) broken: Broken,
+    pub(crate) faults: InjectedFaults,
     pub(crate) misuse: Misuse,
 }
 
@@ -57,7 +57,7 @@ enum Event {
     },
     Wake {
         node: NodeId,
-        life: u64,
+        process_id: u64,
     },
     Views {
         node: NodeId,
@@ -101,13 +101,13 @@ enum Event {
         incarnation: Incarnation,
         until: BootTime,
     },
-    LastWord {
+    SendReleased {
         node: NodeId,
         incarnation: Incarnation,
         until: u64,
     },
     Election,
-    Trouble,
+    InjectFault,
     Heal {
         cut: Vec<(NodeId, NodeId)>,
     },
@@ -129,7 +129,7 @@ struct Node {
     disk: Disk,
     applied: Applied,
     /// Counts processes, so that nothing is delivered to a dead one.
-    life: u64,
+    process_id: u64,
     process: Option<Process>,
     frozen_until: u64,
     /// Real time until which something of any life may run here.
@@ -138,11 +138,11 @@ struct Node {
 }
 
 #[derive(Default, Clone, Copy)]
-struct Life {
+struct IncarnationRecord {
     /// Real time until which this incarnation may run something.
     owns_until: u64,
     /// The same, if its host has done what it was asked for last: to take an earlier end.
-    asked_until: u64,
+    requested_until: u64,
     /// Until when earlier lives may run something on the node.
     earlier_until: u64,
     removed: bool,
@@ -171,13 +171,13 @@ pub(crate) struct World {
     queue: BTreeMap<(u64, u64), Event>,
     sequence: u64,
     nodes: BTreeMap<NodeId, Node>,
-    cut: BTreeMap<(NodeId, NodeId), u32>,
+    blocked_links: BTreeMap<(NodeId, NodeId), u32>,
     loss_percent: u64,
     /// One in so many looks finds a reason to elect somebody although there is a leader.
-    restless: u64,
+    spurious_election_odds: u64,
     log: Log,
     first_voters: Vec<NodeId>,
-    lives: BTreeMap<Incarnation, Life>,
+    incarnations: BTreeMap<Incarnation, IncarnationRecord>,
     leaderless_since: Option<u64>,
     /// No leader commits anything before: a disk hangs.
     log_stalled_until: u64,
@@ -189,7 +189,7 @@ pub(crate) struct World {
     /// Odd and even nodes, with longer leases between them.
     has_two_sites: bool,
     /// Voters bring the renewals to the leader, as where members are many.
-    are_many: bool,
+    uses_relays: bool,
     verbose: bool,
     pub(crate) counts: Counts,
 }
@@ -205,7 +205,7 @@ impl World {
                 clock_offset: random.between(0, 1_000_000_000_000),
                 disk: Disk::default(),
                 applied: Applied::new(voters.clone(), &ids, options.lease_ms, options.rejoins),
-                life: 0,
+                process_id: 0,
                 process: None,
                 frozen_until: 0,
                 owns_until: 0,
@@ -215,7 +215,7 @@ impl World {
         });
         let nodes = nodes.collect();
         let loss_percent = if options.chaos { random.pick(&[0, 2, 20]) } else { random.pick(&[0, 0, 2]) };
-        let restless = if options.misuse == Misuse::None { random.pick(&[30, 100, 500]) } else { 30 };
+        let spurious_election_odds = if options.misuse == Misuse::None { random.pick(&[30, 100, 500]) } else { 30 };
         let mut world = World {
             options,
             random,
@@ -223,12 +223,12 @@ impl World {
             queue: BTreeMap::new(),
             sequence: 0,
             nodes,
-            cut: BTreeMap::new(),
+            blocked_links: BTreeMap::new(),
             loss_percent,
-            restless,
+            spurious_election_odds,
             log: Log::default(),
             first_voters: voters,
-            lives: BTreeMap::new(),
+            incarnations: BTreeMap::new(),
             leaderless_since: None,
             log_stalled_until: 0,
             hung: None,
@@ -236,16 +236,19 @@ impl World {
             thawed: BTreeMap::new(),
             violation: None,
             // A fault is found sooner where all leases are short.
-            has_two_sites: options.misuse == Misuse::None && options.broken == Broken::default() && seed % 2 == 1,
-            are_many: options.broken.answer_what_is_brought || options.broken == Broken::default() && seed % 4 < 2,
+            has_two_sites: options.misuse == Misuse::None
+                && options.faults == InjectedFaults::default()
+                && seed % 2 == 1,
+            uses_relays: options.faults.grant_relayed_renewals
+                || options.faults == InjectedFaults::default() && seed % 4 < 2,
             verbose: std::env::var_os("TRACE").is_some(),
             counts: Counts::default(),
         };
         for node in ids {
-            world.at(0, Event::Start { node });
+            world.schedule(0, Event::Start { node });
         }
-        world.at(5 * MS, Event::Election);
-        world.at(2_000 * MS, Event::Trouble);
+        world.schedule(5 * MS, Event::Election);
+        world.schedule(2_000 * MS, Event::InjectFault);
         world
     }
 
@@ -265,7 +268,7 @@ impl World {
         Ok(())
     }
 
-    fn at(&mut self, delay: u64, event: Event) {
+    fn schedule(&mut self, delay: u64, event: Event) {
         self.sequence += 1;
         self.queue.insert((self.now + delay, self.sequence), event);
     }
@@ -276,56 +279,56 @@ impl World {
         }
     }
 
-    fn boot(&self, node: NodeId) -> BootTime {
+    fn boot_time(&self, node: NodeId) -> BootTime {
         let node = &self.nodes[&node];
         BootTime(node.clock_offset + (self.now as u128 * node.clock_rate as u128 / 1000) as u64)
     }
 
-    fn real(&self, node: NodeId, boot: BootTime) -> u64 {
+    fn real_time(&self, node: NodeId, boot: BootTime) -> u64 {
         let node = &self.nodes[&node];
         (boot.0.saturating_sub(node.clock_offset) as u128 * 1000).div_ceil(node.clock_rate as u128) as u64
     }
 
-    fn frozen(&self, node: NodeId) -> bool {
+    fn is_frozen(&self, node: NodeId) -> bool {
         self.nodes[&node].frozen_until > self.now
     }
 
-    fn works(&self, node: NodeId) -> bool {
-        !self.frozen(node) && self.nodes[&node].process.is_some()
+    fn is_running(&self, node: NodeId) -> bool {
+        !self.is_frozen(node) && self.nodes[&node].process.is_some()
     }
 
-    fn linked(&self, a: NodeId, b: NodeId) -> bool {
-        a == b || !self.cut.contains_key(&(a, b)) && !self.cut.contains_key(&(b, a))
+    fn is_linked(&self, a: NodeId, b: NodeId) -> bool {
+        a == b || !self.blocked_links.contains_key(&(a, b)) && !self.blocked_links.contains_key(&(b, a))
     }
 
     /// Its disk writes nothing, and it hears nothing of the log.
-    fn hangs(&self, node: NodeId) -> bool {
+    fn is_hung(&self, node: NodeId) -> bool {
         self.hung.is_some_and(|(hung, since, until)| hung == node && (since..until).contains(&self.now))
     }
 
     fn behind(&self) -> Vec<NodeId> {
-        let late = self.hung.filter(|(node, since, _)| self.hangs(*node) && since + BEHIND_MS * MS < self.now);
+        let late = self.hung.filter(|(node, since, _)| self.is_hung(*node) && since + BEHIND_MS * MS < self.now);
         late.map(|(node, ..)| node).into_iter().collect()
     }
 
     fn step(&mut self, event: Event) {
-        if let Some(node) = event.place()
-            && self.frozen(node)
+        if let Some(node) = event.node()
+            && self.is_frozen(node)
         {
             let wait = self.nodes[&node].frozen_until - self.now + self.random.between(0, 50_000);
-            self.at(wait, event);
+            self.schedule(wait, event);
             return;
         }
         match event {
             Event::Message { to, from, message } => self.handle(to, Input::Received { from, message }),
-            Event::Wake { node, life } => {
-                let due = self.nodes[&node].life == life && self.nodes[&node].wake_at <= self.now;
+            Event::Wake { node, process_id } => {
+                let due = self.nodes[&node].process_id == process_id && self.nodes[&node].wake_at <= self.now;
                 if due {
                     self.handle(node, Input::Wake);
                 }
             }
-            Event::Views { node } => self.give_views(node),
-            Event::LateMembers { node } => self.give_members(node),
+            Event::Views { node } => self.send_views(node),
+            Event::LateMembers { node } => self.send_members(node),
             Event::Propose { node, term, command } => self.propose(node, term, command),
             Event::Commit { node, term } => self.try_commit(node, term),
             Event::Beat { node, term } => self.beat(node, term),
@@ -333,12 +336,12 @@ impl World {
             Event::JoinTick { node } => self.try_join(node),
             Event::Start { node } => self.start(node),
             Event::HandedOver { node, incarnation, number } => {
-                self.ask_leader(node, Command::HandedOver(node, incarnation, number));
+                self.propose_via_leader(node, Command::HandedOver(node, incarnation, number));
             }
             Event::CutLease { node, incarnation, until } => self.cut_lease(node, incarnation, until),
-            Event::LastWord { node, incarnation, until } => self.say_last_word(node, incarnation, until),
+            Event::SendReleased { node, incarnation, until } => self.send_released(node, incarnation, until),
             Event::Election => self.consider_election(),
-            Event::Trouble => self.make_trouble(),
+            Event::InjectFault => self.inject_fault(),
             Event::Heal { cut } => self.heal(&cut),
             Event::ChangeVoters { more } => self.change_voters(more),
         }
@@ -351,61 +354,64 @@ impl World {
             return;
         }
         let incarnation = Incarnation(self.random.next());
-        let mut config = Config::new(node, incarnation, self.boot(node));
-        config.broken = self.options.broken;
-        let place = self.nodes.get_mut(&node).expect("nodes are fixed");
-        place.life += 1;
-        place.wake_at = 0;
-        place.process = Some(Process { machine: Machine::new(config), incarnation, leading: None });
-        self.lives.insert(incarnation, Life { earlier_until: place.owns_until, ..Life::default() });
+        let mut config = Config::new(node, incarnation, self.boot_time(node));
+        config.faults = self.options.faults;
+        let sim_node = self.nodes.get_mut(&node).expect("nodes are fixed");
+        sim_node.process_id += 1;
+        sim_node.wake_at = 0;
+        sim_node.process = Some(Process { machine: Machine::new(config), incarnation, leading: None });
+        self.incarnations.insert(
+            incarnation,
+            IncarnationRecord { earlier_until: sim_node.owns_until, ..IncarnationRecord::default() },
+        );
         self.trace(|| format!("node {node} starts as {incarnation}"));
-        self.give_views(node);
-        self.at(MS, Event::JoinTick { node });
+        self.send_views(node);
+        self.schedule(MS, Event::JoinTick { node });
     }
 
     fn handle(&mut self, node: NodeId, input: Input) {
-        let now = self.boot(node);
-        let place = self.nodes.get_mut(&node).expect("nodes are fixed");
-        let Some(process) = place.process.as_mut() else { return };
+        let now = self.boot_time(node);
+        let sim_node = self.nodes.get_mut(&node).expect("nodes are fixed");
+        let Some(process) = sim_node.process.as_mut() else { return };
         let incarnation = process.incarnation;
         let mut outputs = Vec::new();
         process.machine.handle(now, input, &mut outputs);
         let wake = process.machine.next_wake();
         assert!(wake > now, "the machine asks to be woken in the past: a busy loop");
-        let life = place.life;
-        let wake_at = self.real(node, wake).max(self.now + 1);
-        let place = self.nodes.get_mut(&node).expect("nodes are fixed");
-        if wake.0 < u64::MAX && (place.wake_at <= self.now || wake_at < place.wake_at) {
-            place.wake_at = wake_at;
-            self.at(wake_at - self.now, Event::Wake { node, life });
+        let process_id = sim_node.process_id;
+        let wake_at = self.real_time(node, wake).max(self.now + 1);
+        let sim_node = self.nodes.get_mut(&node).expect("nodes are fixed");
+        if wake.0 < u64::MAX && (sim_node.wake_at <= self.now || wake_at < sim_node.wake_at) {
+            sim_node.wake_at = wake_at;
+            self.schedule(wake_at - self.now, Event::Wake { node, process_id });
         }
         for output in outputs {
-            self.perform(node, incarnation, output);
+            self.execute(node, incarnation, output);
         }
     }
 
-    fn perform(&mut self, node: NodeId, incarnation: Incarnation, output: Output) {
+    fn execute(&mut self, node: NodeId, incarnation: Incarnation, output: Output) {
         match output {
             Output::Send { to, message, .. } => self.send(node, to, message),
-            Output::Lease { until, .. } => self.note_lease(node, incarnation, until),
+            Output::Lease { until, .. } => self.record_lease(node, incarnation, until),
             Output::CutLease { until } => {
                 let end = self.lease_end(node, until);
-                self.lives.entry(incarnation).or_default().asked_until = end;
+                self.incarnations.entry(incarnation).or_default().requested_until = end;
                 let delay = self.shell_delay(2_000);
-                self.at(delay, Event::CutLease { node, incarnation, until });
+                self.schedule(delay, Event::CutLease { node, incarnation, until });
             }
-            Output::LeaseEnded => self.note_end(node, incarnation),
+            Output::LeaseEnded => self.record_end(node, incarnation),
             Output::ProposeDown { term, node: gone, incarnation, .. } => {
                 let term = (self.options.misuse != Misuse::ProposesInAnyTerm).then_some(term);
                 let delay = self.shell_delay(3_000);
                 self.trace(|| format!("node {node} wants {gone} {incarnation} down"));
-                self.at(delay, Event::Propose { node, term, command: Command::Down(gone, incarnation) });
+                self.schedule(delay, Event::Propose { node, term, command: Command::Down(gone, incarnation) });
             }
             Output::Unresponsive(_) => {}
             Output::ProposeReleased(released) => {
                 let command = Command::Released(released.node, released.incarnation);
                 let delay = self.shell_delay(3_000);
-                self.at(delay, Event::Propose { node, term: None, command });
+                self.schedule(delay, Event::Propose { node, term: None, command });
             }
         }
     }
@@ -420,44 +426,44 @@ impl World {
     }
 
     fn lease_end(&self, node: NodeId, until: BootTime) -> u64 {
-        self.real(node, until.plus_ms(release_ms(self.options.lease_ms)))
+        self.real_time(node, until.plus_ms(release_ms(self.options.lease_ms)))
     }
 
     fn cut_lease(&mut self, node: NodeId, incarnation: Incarnation, until: BootTime) {
-        let life = self.lives.entry(incarnation).or_default();
-        let place = self.nodes.get_mut(&node).expect("nodes are fixed");
-        let goes_on = place.process.as_ref().is_some_and(|process| process.incarnation == incarnation);
-        if life.finished || !goes_on {
+        let record = self.incarnations.entry(incarnation).or_default();
+        let sim_node = self.nodes.get_mut(&node).expect("nodes are fixed");
+        let is_current = sim_node.process.as_ref().is_some_and(|process| process.incarnation == incarnation);
+        if record.finished || !is_current {
             return;
         }
         self.counts.cuts += 1;
-        life.owns_until = life.asked_until;
-        place.owns_until = life.owns_until.max(life.earlier_until);
+        record.owns_until = record.requested_until;
+        sim_node.owns_until = record.owns_until.max(record.earlier_until);
         self.handle(node, Input::LeaseCut { until });
     }
 
-    fn note_lease(&mut self, node: NodeId, incarnation: Incarnation, until: BootTime) {
+    fn record_lease(&mut self, node: NodeId, incarnation: Incarnation, until: BootTime) {
         let end = self.lease_end(node, until);
         let now = self.now;
-        if self.hangs(node) && self.hung.is_some_and(|(_, since, _)| since + GRANTS_END_MS * MS < now) {
+        if self.is_hung(node) && self.hung.is_some_and(|(_, since, _)| since + GRANTS_END_MS * MS < now) {
             self.violation = Some(format!("node {node} {incarnation} is behind for long and has its lease renewed"));
         }
         self.counts.leases += 1;
-        let life = self.lives.entry(incarnation).or_default();
-        if life.finished {
+        let record = self.incarnations.entry(incarnation).or_default();
+        if record.finished {
             return;
         }
-        life.owns_until = life.owns_until.max(end);
-        life.asked_until = life.asked_until.max(end);
-        let removed = life.removed;
-        let place = self.nodes.get_mut(&node).expect("nodes are fixed");
-        place.owns_until = place.owns_until.max(end);
+        record.owns_until = record.owns_until.max(end);
+        record.requested_until = record.requested_until.max(end);
+        let removed = record.removed;
+        let sim_node = self.nodes.get_mut(&node).expect("nodes are fixed");
+        sim_node.owns_until = sim_node.owns_until.max(end);
         if removed && end > now {
             self.violation = Some(format!("node {node} {incarnation} got a lease after its removal was committed"));
         }
     }
 
-    fn note_end(&mut self, node: NodeId, incarnation: Incarnation) {
+    fn record_end(&mut self, node: NodeId, incarnation: Incarnation) {
         self.counts.ends += 1;
         self.trace(|| format!("node {node} {incarnation} has ended"));
         if !self.options.chaos && self.thawed.get(&node).is_none_or(|thawed| *thawed < self.now) {
@@ -465,56 +471,56 @@ impl World {
         }
         let delay = self.random.between(20, 200) * MS;
         self.nodes.get_mut(&node).expect("nodes are fixed").process = None;
-        self.at(delay, Event::Start { node });
+        self.schedule(delay, Event::Start { node });
     }
 
     /// Who is active first, then what the log says (leases, "What the shell must do").
-    fn give_views(&mut self, node: NodeId) {
-        let place = self.nodes.get_mut(&node).expect("nodes are fixed");
-        let before = place.disk.applied;
-        while place.disk.applied < place.disk.stored {
-            let (command, time) = &self.log.committed[place.disk.applied];
-            place.applied.apply(command, *time);
-            place.disk.applied += 1;
+    fn send_views(&mut self, node: NodeId) {
+        let sim_node = self.nodes.get_mut(&node).expect("nodes are fixed");
+        let before = sim_node.disk.applied;
+        while sim_node.disk.applied < sim_node.disk.stored {
+            let (command, time) = &self.log.committed[sim_node.disk.applied];
+            sim_node.applied.apply(command, *time);
+            sim_node.disk.applied += 1;
         }
-        if before != place.disk.applied || self.random.chance(50) {
+        if before != sim_node.disk.applied || self.random.chance(50) {
             if self.options.misuse == Misuse::ConsensusBeforeMembers && before > 0 {
                 let delay = self.shell_delay(2_000);
-                self.at(delay, Event::LateMembers { node });
+                self.schedule(delay, Event::LateMembers { node });
             } else {
-                self.give_members(node);
+                self.send_members(node);
             }
         }
-        let place = &self.nodes[&node];
-        let Some(process) = &place.process else { return };
-        let own_term_applied = process.leading.as_ref().is_some_and(|l| place.applied.own_terms.contains(&l.term));
+        let sim_node = &self.nodes[&node];
+        let Some(process) = &sim_node.process else { return };
+        let own_term_applied = process.leading.as_ref().is_some_and(|l| sim_node.applied.own_terms.contains(&l.term));
         let view = ConsensusView {
-            term: place.disk.term,
+            term: sim_node.disk.term,
             leading: process.leading.is_some(),
-            leader: self.leader_of(place.disk.term),
+            leader: self.leader_of(sim_node.disk.term),
             own_term_applied,
-            commit_index: place.disk.stored as u64,
-            voters: place.applied.voters.clone(),
+            commit_index: sim_node.disk.stored as u64,
+            voters: sim_node.applied.voters.clone(),
             extra: None,
             behind: self.behind(),
         };
         self.handle(node, Input::Consensus(view));
     }
 
-    fn give_members(&mut self, node: NodeId) {
+    fn send_members(&mut self, node: NodeId) {
         let view = self.nodes[&node].applied.members_view(node, self.has_two_sites, self.now);
-        self.handle(node, Input::Members(MembersView { are_many: self.are_many, ..view }));
+        self.handle(node, Input::Members(MembersView { uses_relays: self.uses_relays, ..view }));
     }
 
     fn leader_of(&self, term: u64) -> Option<NodeId> {
-        let leads = |node: &Node| node.process.as_ref()?.leading.as_ref().map(|leading| leading.term);
-        self.nodes.iter().find(|(_, node)| leads(node) == Some(term)).map(|(id, _)| *id)
+        let led_term = |node: &Node| node.process.as_ref()?.leading.as_ref().map(|leading| leading.term);
+        self.nodes.iter().find(|(_, node)| led_term(node) == Some(term)).map(|(id, _)| *id)
     }
 
     // The network.
 
     fn send(&mut self, from: NodeId, to: NodeId, message: Message) {
-        if self.cut.contains_key(&(from, to)) || self.random.chance(self.loss_percent) {
+        if self.blocked_links.contains_key(&(from, to)) || self.random.chance(self.loss_percent) {
             return;
         }
         let copies = if self.options.chaos && self.random.chance(5) { 2 } else { 1 };
@@ -524,25 +530,25 @@ impl World {
                 true => self.random.between(MS / 10, 5 * MS),
                 false => self.random.between(MS / 10, 15 * MS),
             };
-            self.at(delay, Event::Message { to, from, message: message.clone() });
+            self.schedule(delay, Event::Message { to, from, message: message.clone() });
         }
     }
 
     fn heal(&mut self, cut: &[(NodeId, NodeId)]) {
         for pair in cut {
-            let times = self.cut.get_mut(pair).expect("cut before healed");
+            let times = self.blocked_links.get_mut(pair).expect("cut before healed");
             *times -= 1;
             if *times == 0 {
-                self.cut.remove(pair);
+                self.blocked_links.remove(pair);
             }
         }
     }
 
     /// Joined nodes that work hold a lease, at the end of a quiet run.
-    pub(crate) fn held(&self) -> usize {
-        let held = self.nodes.iter().filter(|(node, place)| {
-            let now = self.boot(**node);
-            place.process.as_ref().and_then(|p| p.machine.lease()).is_some_and(|(until, _)| until > now)
+    pub(crate) fn lease_holders(&self) -> usize {
+        let held = self.nodes.iter().filter(|(node, sim_node)| {
+            let now = self.boot_time(**node);
+            sim_node.process.as_ref().and_then(|p| p.machine.lease()).is_some_and(|(until, _)| until > now)
         });
         held.count()
     }
@@ -550,7 +556,7 @@ impl World {
 
 impl Event {
     /// The node on which it happens; it waits there while the node is frozen.
-    fn place(&self) -> Option<NodeId> {
+    fn node(&self) -> Option<NodeId> {
         match self {
             Event::Message { to: node, .. }
             | Event::Wake { node, .. }
@@ -562,11 +568,11 @@ impl Event {
             | Event::Start { node }
             | Event::HandedOver { node, .. }
             | Event::CutLease { node, .. }
-            | Event::LastWord { node, .. }
+            | Event::SendReleased { node, .. }
             | Event::JoinTick { node } => Some(*node),
             Event::Replicate { .. }
             | Event::Election
-            | Event::Trouble
+            | Event::InjectFault
             | Event::Heal { .. }
             | Event::ChangeVoters { .. } => None,
         }

@@ -3,28 +3,28 @@
 use super::Node;
 use crate::effects::Effects;
 use crate::input::Now;
-use crate::voters::VoterStep;
+use crate::quorum::dynamic::VoterStep;
 use cluster_state::command::{Command, Entry, LogCommand, MemberCommand, NodeCommand};
-use consensus::BrokenWitness;
+use consensus::InjectedWitnessFault;
 use model::{Request, Version};
 
 /// A join that the state does not show yet is proposed again after this.
-const JOIN_AGAIN_MS: u64 = 250;
+const JOIN_RETRY_MS: u64 = 250;
 /// A removal or release that the state does not show yet is asked for again by the lease machine; a tick by this.
-const TICK_AGAIN_MS: u64 = 500;
+const TICK_RETRY_MS: u64 = 500;
 
 impl Node {
     /// Appends to the log; false if this node does not lead.
     pub(super) fn propose(&mut self, now: Now, request: Option<Request>, command: LogCommand) -> bool {
         let time = self.clock.now(self.state.time(), now.boot);
         // Programs of the first level do not know them.
-        let is_known = self.state.version() >= Version::SECOND;
-        let known = request.as_ref().filter(|_| is_known);
-        let asked_ms_ago = known.map_or(0, |request| request.asked_ms_ago);
-        let requester = known.and_then(|request| request.requester.clone());
+        let has_request_details = self.state.version() >= Version::SECOND;
+        let details = request.as_ref().filter(|_| has_request_details);
+        let request_age_ms = details.map_or(0, |request| request.age_ms);
+        let requester = details.and_then(|request| request.requester.clone());
         let (request, reason) = request.map_or((None, None), |request| (Some(request.id), request.reason));
         let (wall, zone_offset_s) = (now.wall, now.zone_offset_s);
-        let entry = Entry { time, wall, zone_offset_s, request, asked_ms_ago, reason, requester, command };
+        let entry = Entry { time, wall, zone_offset_s, request, request_age_ms, reason, requester, command };
         self.consensus.propose(store_proto::encode_entry(&entry)).is_ok()
     }
 
@@ -44,11 +44,11 @@ impl Node {
         self.drive_hand_over(now);
         let active = self.state.active_incarnation(self.me.node);
         // A quarantined node waits until the state says that it may come (policies 13).
-        let kept_out = self.state.quarantine_of(self.me.node).is_some() || self.is_behind();
+        let is_blocked = self.state.quarantine_of(self.me.node).is_some() || self.is_catching_up();
         let may_join =
-            self.state.is_formed() && active.is_none() && !kept_out && !self.was_member && self.ended.is_none();
-        if may_join && self.agent.host_ready() && now.boot >= self.join_again_at {
-            self.join_again_at = now.boot.plus_ms(JOIN_AGAIN_MS);
+            self.state.is_formed() && active.is_none() && !is_blocked && !self.was_member && self.ended.is_none();
+        if may_join && self.agent.host_ready() && now.boot >= self.join_retry_at {
+            self.join_retry_at = now.boot.plus_ms(JOIN_RETRY_MS);
             self.proposals.push(LogCommand::Member(MemberCommand::Join {
                 node: self.me.node,
                 incarnation: self.incarnation,
@@ -64,25 +64,25 @@ impl Node {
 
     fn drive_leader(&mut self, now: Now) {
         if self.agent.is_stopping() {
-            self.pass_on_leadership(now.boot);
+            self.transfer_leadership(now.boot);
         }
         if !self.state.is_formed() {
-            if let (false, Some(form)) = (self.formed, self.form.clone()) {
-                self.formed = true;
+            if let (false, Some(form)) = (self.has_proposed_form, self.form.clone()) {
+                self.has_proposed_form = true;
                 self.proposals.push(LogCommand::Form(form));
             }
             return;
         }
         let time = self.clock.now(self.state.time(), now.boot);
-        if self.state.next_due().is_some_and(|due| due <= time) && now.boot >= self.tick_again_at {
-            self.tick_again_at = now.boot.plus_ms(TICK_AGAIN_MS);
+        if self.state.next_due().is_some_and(|due| due <= time) && now.boot >= self.tick_retry_at {
+            self.tick_retry_at = now.boot.plus_ms(TICK_RETRY_MS);
             self.proposals.push(LogCommand::Tick);
         }
-        if self.comparing.is_due(now.boot, &self.state) {
+        if self.comparison_timer.is_due(now.boot, &self.state) {
             self.proposals.push(LogCommand::Member(MemberCommand::Compare));
         }
-        if self.is_quarantined_survivor() && !self.broken.keep_quarantine && now.boot >= self.join_again_at {
-            self.join_again_at = now.boot.plus_ms(JOIN_AGAIN_MS);
+        if self.is_quarantined_survivor() && !self.faults.keep_quarantine && now.boot >= self.join_retry_at {
+            self.join_retry_at = now.boot.plus_ms(JOIN_RETRY_MS);
             let clear = NodeCommand::ClearQuarantine { node: self.me.node.to_string() };
             self.proposals.push(Command::Node(clear).into());
         }
@@ -90,7 +90,7 @@ impl Node {
         match self.votes.plan(now.boot, self.me, &self.state, &self.status) {
             // Refused while a change is under way; asked again with the next input.
             Some(VoterStep::Change(change)) => drop(self.consensus.propose_change(change)),
-            Some(VoterStep::TransferTo(heir)) => self.consensus.transfer_leader(heir),
+            Some(VoterStep::TransferTo(next_leader)) => self.consensus.transfer_leader(next_leader),
             Some(VoterStep::Introduce(witness)) => self.consensus.introduce_witness(witness),
             None => {}
         }
@@ -99,20 +99,20 @@ impl Node {
     fn report_witness_latency(&mut self, now: Now) {
         let witness = self.status.voters.voters.iter().copied().find(|voter| voter.witness_place().is_some());
         let stored_ms = self.state.config().cluster.witness_latency_ms;
-        let ms = self.witness_latency.wanted_ms(witness, stored_ms);
+        let ms = self.witness_latency.desired_ms(witness, stored_ms);
         let is_reported =
-            self.state.version() >= Version::THIRD && self.broken.witness != BrokenWitness::LatencyIgnored;
-        if ms != stored_ms && is_reported && now.boot >= self.latency_again_at {
-            self.latency_again_at = now.boot.plus_ms(TICK_AGAIN_MS);
+            self.state.version() >= Version::THIRD && self.faults.witness != InjectedWitnessFault::LatencyIgnored;
+        if ms != stored_ms && is_reported && now.boot >= self.latency_retry_at {
+            self.latency_retry_at = now.boot.plus_ms(TICK_RETRY_MS);
             self.proposals.push(MemberCommand::WitnessLatency { ms }.into());
         }
     }
 
-    pub(super) fn make_proposals(&mut self, now: Now, effects: &mut Effects) {
+    pub(super) fn flush_proposals(&mut self, now: Now, effects: &mut Effects) {
         for command in std::mem::take(&mut self.proposals) {
             // It asks again, and is taken when it keeps up (leases 19).
-            let early = matches!(&command, LogCommand::Member(MemberCommand::Join { node, .. }) if !self.keeping_up.has_caught_up(*node));
-            if !early {
+            let is_premature = matches!(&command, LogCommand::Member(MemberCommand::Join { node, .. }) if !self.lag.has_caught_up(*node));
+            if !is_premature {
                 self.propose_or_forward(now, command, effects);
             }
         }

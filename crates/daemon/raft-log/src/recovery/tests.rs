@@ -37,7 +37,7 @@ fn open(directory: &SimulatedDirectory) -> Result<(Journal<SimulatedDirectory>, 
 }
 
 /// Several segments, a snapshot, and an end in the middle of a segment.
-fn written() -> (SimulatedDirectory, Stored) {
+fn sample_log() -> (SimulatedDirectory, Stored) {
     let directory = SimulatedDirectory::default();
     let (mut journal, stored) = open(&directory).unwrap();
     assert_eq!(stored, Stored::default());
@@ -46,7 +46,8 @@ fn written() -> (SimulatedDirectory, Stored) {
         journal.write(&[batch(number, next..next + 2)]).unwrap();
         next += 2;
         if number == 30 {
-            snapshot_file::save(&directory, journal.seal, &journal.saved, &snapshot(next - 3)).unwrap();
+            snapshot_file::save(&directory, journal.checksum_seed, &journal.saved_snapshots, &snapshot(next - 3))
+                .unwrap();
         }
     }
     assert!(journal.segments.len() > 2, "{}", journal.segments.len());
@@ -64,55 +65,55 @@ fn files(directory: &SimulatedDirectory) -> Vec<(String, usize)> {
 }
 
 fn contents(directory: &SimulatedDirectory, name: &str) -> Vec<u8> {
-    use crate::directory::RandomFile;
+    use crate::directory::RandomAccessFile;
     directory.open(name).unwrap().read_all().unwrap()
 }
 
 /// Opens a damaged copy: true if it was refused and left as it was; else it must have come back whole.
-fn is_refused(damaged: &SimulatedDirectory, expected: &Stored, what: &str) -> bool {
+fn is_refused(damaged: &SimulatedDirectory, expected: &Stored, label: &str) -> bool {
     let before: Vec<_> = files(damaged).into_iter().map(|(name, _)| (contents(damaged, &name), name)).collect();
     match open(damaged) {
         Ok((_, stored)) => {
-            assert_eq!(stored, *expected, "{what}: something was lost without a word");
+            assert_eq!(stored, *expected, "{label}: something was lost without a word");
             false
         }
         Err(error) => {
             let after: Vec<_> = files(damaged).into_iter().map(|(name, _)| (contents(damaged, &name), name)).collect();
-            assert!(before == after, "{what}: the evidence was changed");
-            let sentence = error.to_string();
-            assert!(sentence.contains("simulated/"), "{what}: {sentence}");
+            assert!(before == after, "{label}: the evidence was changed");
+            let message = error.to_string();
+            assert!(message.contains("simulated/"), "{label}: {message}");
             true
         }
     }
 }
 
 #[test]
-fn a_flipped_bit_anywhere_is_refused() {
-    let (directory, stored) = written();
-    let mut forgiven = Vec::new();
+fn bit_flip_anywhere_is_refused() {
+    let (directory, stored) = sample_log();
+    let mut tolerated = Vec::new();
     for (name, length) in files(&directory) {
         let used = contents(&directory, &name).iter().rposition(|byte| *byte != 0).unwrap();
         for at in (0..length).filter(|at| *at <= used + 64 || at % 16 == 0) {
             let damaged = directory.copy();
             damaged.change(&name, |contents| contents[at] ^= 1 << (at % 8));
             if !is_refused(&damaged, &stored, &format!("{name} at {at}")) {
-                forgiven.push((name.clone(), at));
+                tolerated.push((name.clone(), at));
             }
         }
     }
     // Only bytes that say nothing: behind the end of the journal, between the slots of the mark.
     let last = files(&directory).into_iter().map(|(name, _)| name).rfind(|name| name.starts_with("journal")).unwrap();
     let end = open(&directory).unwrap().0.position as usize;
-    for (name, at) in forgiven {
-        let behind_the_end = name == last && at >= end;
+    for (name, at) in tolerated {
+        let after_the_end = name == last && at >= end;
         let between_the_slots = name == "mark" && (40..4096).contains(&at);
-        assert!(behind_the_end || between_the_slots, "{name} at {at}");
+        assert!(after_the_end || between_the_slots, "{name} at {at}");
     }
 }
 
 #[test]
-fn a_file_cut_anywhere_is_refused() {
-    let (directory, stored) = written();
+fn truncation_anywhere_is_refused() {
+    let (directory, stored) = sample_log();
     let end = open(&directory).unwrap().0.position as usize;
     let last = files(&directory).into_iter().map(|(name, _)| name).rfind(|name| name.starts_with("journal")).unwrap();
     for (name, length) in files(&directory) {
@@ -127,8 +128,8 @@ fn a_file_cut_anywhere_is_refused() {
 }
 
 #[test]
-fn zeros_in_place_of_a_sector_are_refused() {
-    let (directory, stored) = written();
+fn zeroed_sector_is_refused() {
+    let (directory, stored) = sample_log();
     for (name, length) in files(&directory) {
         for start in (0..length).step_by(512) {
             let end = length.min(start + 512);
@@ -143,8 +144,8 @@ fn zeros_in_place_of_a_sector_are_refused() {
 }
 
 #[test]
-fn a_missing_file_is_refused() {
-    let (directory, stored) = written();
+fn missing_file_is_refused() {
+    let (directory, stored) = sample_log();
     for (name, _) in files(&directory) {
         let damaged = directory.copy();
         damaged.remove(&name).unwrap();
@@ -154,8 +155,8 @@ fn a_missing_file_is_refused() {
 
 /// After a loss of power the mark may be behind; then the stamps in later records are the witness.
 #[test]
-fn damage_before_the_end_is_found_without_the_mark() {
-    let (directory, stored) = written();
+fn damage_is_detected_with_stale_mark() {
+    let (directory, stored) = sample_log();
     let early = SimulatedDirectory::default();
     drop(open(&early).unwrap());
     let old_mark = contents(&early, "mark");
@@ -168,7 +169,7 @@ fn damage_before_the_end_is_found_without_the_mark() {
         let damaged = directory.copy();
         let oldest = journal.mark.mark.oldest;
         damaged.change("mark", |contents| contents.copy_from_slice(&old_mark));
-        let mut mark = crate::mark::MarkFile::open(&damaged, journal.seal).unwrap();
+        let mut mark = crate::mark::MarkFile::open(&damaged, journal.checksum_seed).unwrap();
         mark.write(0, oldest).unwrap();
         damaged.change(&last, |contents| contents[at] ^= 0x10);
         assert!(is_refused(&damaged, &stored, &format!("{last} at {at}")), "{last} at {at}");
@@ -176,8 +177,8 @@ fn damage_before_the_end_is_found_without_the_mark() {
 }
 
 #[test]
-fn another_logs_files_are_refused() {
-    let (directory, _) = written();
+fn files_of_another_log_are_refused() {
+    let (directory, _) = sample_log();
     let other = Identity { voter: VoterId { node: NodeId(2), storage: 1 }, ..identity() };
     assert!(matches!(recover(directory.clone(), other, SIZES, None), Err(StorageError::Foreign { .. })));
     // Even where the names and numbers would fit.
@@ -194,8 +195,8 @@ fn another_logs_files_are_refused() {
 }
 
 #[test]
-fn a_newer_format_is_refused() {
-    let (directory, _) = written();
+fn newer_format_is_refused() {
+    let (directory, _) = sample_log();
     directory.change("identity", |contents| {
         let text = String::from_utf8(contents.clone()).unwrap().replace("format 1", "format 2");
         let facts = text.rsplit_once("checksum").unwrap().0;
@@ -206,7 +207,7 @@ fn a_newer_format_is_refused() {
 
 /// The directory was being made when the power failed: there is nothing to lose yet.
 #[test]
-fn a_directory_that_was_just_begun_is_begun_again() {
+fn interrupted_creation_is_restarted() {
     let directory = SimulatedDirectory::default();
     drop(open(&directory).unwrap());
     directory.remove("identity").unwrap();

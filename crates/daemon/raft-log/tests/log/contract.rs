@@ -8,13 +8,13 @@ use raft_log::{DiskLog, DiskLogWriter, DiskSnapshots, LogStore, MemoryLog, Snaps
 const CLUSTER: Guid = Guid([1; 16]);
 const VOTER: VoterId = VoterId { node: NodeId(1), storage: 1 };
 
-trait Bench: LogStore + SnapshotStore {
+trait Fixture: LogStore + SnapshotStore {
     fn new() -> Self;
     /// Dies without a word and starts again.
     fn restart(&mut self) -> Result<Stored, StorageError>;
 }
 
-impl Bench for MemoryLog {
+impl Fixture for MemoryLog {
     fn new() -> MemoryLog {
         let mut log = MemoryLog::new(CLUSTER, VOTER);
         assert_eq!(log.load().unwrap(), Stored::default());
@@ -31,7 +31,7 @@ struct OnDisk {
     open: Option<(DiskLogWriter, DiskSnapshots)>,
 }
 
-impl Bench for OnDisk {
+impl Fixture for OnDisk {
     fn new() -> OnDisk {
         let mut log = OnDisk { directory: tempfile::tempdir().unwrap(), open: None };
         assert_eq!(log.restart().unwrap(), Stored::default());
@@ -80,7 +80,7 @@ fn snapshot(index: u64, term: u64, bytes: usize) -> Snapshot {
     Snapshot { index, term, voters, data: Bytes::from(vec![index as u8; bytes]) }
 }
 
-fn entries_come_back(log: &mut impl Bench) {
+fn entries_come_back(log: &mut impl Fixture) {
     let mut all = Vec::new();
     for number in 1..=10 {
         let new = entries(number * 3 - 1..number * 3 + 2, 1);
@@ -95,7 +95,7 @@ fn entries_come_back(log: &mut impl Bench) {
     assert_eq!(log.restart().unwrap().entries, all);
 }
 
-fn kinds_and_odd_data_come_back(log: &mut impl Bench) {
+fn kinds_and_odd_data_come_back(log: &mut impl Fixture) {
     let large = vec![0xa5; 300_000];
     let mut all = vec![entry(2, 1, b""), entry(3, 1, &large), entry(4, 1, &[0; 100])];
     all.push(LogEntry { kind: EntryKind::Voters, ..entry(5, 1, b"\x02\0\0\0\x01\0\0\0\x01") });
@@ -103,7 +103,7 @@ fn kinds_and_odd_data_come_back(log: &mut impl Bench) {
     assert_eq!(log.restart().unwrap().entries, all);
 }
 
-fn a_group_is_written_in_order(log: &mut impl Bench) {
+fn a_group_is_written_in_order(log: &mut impl Fixture) {
     let group: Vec<Persist> =
         (0..50u64).map(|i| Persist { vote: Some(vote(i + 1)), ..batch(i + 1, entries(2 + i..3 + i, 1)) }).collect();
     log.write(&group).unwrap();
@@ -112,7 +112,7 @@ fn a_group_is_written_in_order(log: &mut impl Bench) {
     assert_eq!((stored.vote, stored.entries), (vote(50), entries(2..52, 1)));
 }
 
-fn the_last_vote_counts(log: &mut impl Bench) {
+fn the_last_vote_counts(log: &mut impl Fixture) {
     log.write(&[Persist { vote: Some(vote(4)), ..batch(1, vec![]) }]).unwrap();
     log.write(&[batch(2, entries(2..4, 4))]).unwrap();
     assert_eq!(log.restart().unwrap().vote, vote(4));
@@ -121,7 +121,7 @@ fn the_last_vote_counts(log: &mut impl Bench) {
 }
 
 /// Raft 5.3.
-fn later_entries_replace_earlier_ones(log: &mut impl Bench) {
+fn later_entries_replace_earlier_ones(log: &mut impl Fixture) {
     log.write(&[batch(1, entries(2..12, 1))]).unwrap();
     log.write(&[batch(2, entries(7..9, 2)), batch(3, entries(8..10, 3))]).unwrap();
     let expected = [entries(2..7, 1), entries(7..8, 2), entries(8..10, 3)].concat();
@@ -130,7 +130,7 @@ fn later_entries_replace_earlier_ones(log: &mut impl Bench) {
     assert_eq!(log.restart().unwrap().entries, entries(2..3, 4));
 }
 
-fn an_own_snapshot_keeps_some_entries_before_it(log: &mut impl Bench) {
+fn an_own_snapshot_keeps_some_entries_before_it(log: &mut impl Fixture) {
     for number in 1..=200 {
         log.write(&[batch(number, entries(number * 10..number * 10 + 10, 1))]).unwrap();
     }
@@ -143,7 +143,7 @@ fn an_own_snapshot_keeps_some_entries_before_it(log: &mut impl Bench) {
     assert!((900..1900).contains(&first), "{first}");
 }
 
-fn of_two_snapshots_the_newer_counts(log: &mut impl Bench) {
+fn of_two_snapshots_the_newer_counts(log: &mut impl Fixture) {
     log.write(&[batch(1, entries(2..100, 1))]).unwrap();
     log.save_snapshot(&snapshot(40, 1, 10)).unwrap();
     log.save_snapshot(&snapshot(50, 1, 20)).unwrap();
@@ -155,14 +155,14 @@ fn of_two_snapshots_the_newer_counts(log: &mut impl Bench) {
 }
 
 /// Not named by the journal yet: the node starts from the one before, and has all entries for it.
-fn a_snapshot_counts_from_the_next_write_on(log: &mut impl Bench) {
+fn a_snapshot_counts_from_the_next_write_on(log: &mut impl Fixture) {
     log.write(&[batch(1, entries(2..100, 1))]).unwrap();
     log.save_snapshot(&snapshot(40, 1, 10)).unwrap();
     let stored = log.restart().unwrap();
     assert_eq!((stored.snapshot, stored.entries), (None, entries(2..100, 1)));
 }
 
-fn a_leaders_snapshot_replaces_everything(log: &mut impl Bench) {
+fn a_leaders_snapshot_replaces_everything(log: &mut impl Fixture) {
     log.write(&[batch(1, entries(2..100, 1))]).unwrap();
     log.save_snapshot(&snapshot(50, 1, 10)).unwrap();
     let installing =
@@ -177,10 +177,10 @@ fn a_leaders_snapshot_replaces_everything(log: &mut impl Bench) {
     assert_eq!((stored.snapshot, stored.entries), (Some(snapshot(80, 2, 5000)), entries(81..84, 3)));
 }
 
-fn many_restarts_change_nothing(log: &mut impl Bench) {
+fn many_restarts_change_nothing(log: &mut impl Fixture) {
     let mut expected = Vec::new();
-    for life in 1..=20 {
-        let new = entries(life * 2..life * 2 + 2, life);
+    for run in 1..=20 {
+        let new = entries(run * 2..run * 2 + 2, run);
         expected.extend(new.clone());
         log.write(&[batch(1, new)]).unwrap();
         assert_eq!(log.restart().unwrap().entries, expected);
@@ -207,7 +207,7 @@ trait NewLoaded {
 
 impl NewLoaded for MemoryLog {
     fn new_loaded() -> MemoryLog {
-        <MemoryLog as Bench>::new()
+        <MemoryLog as Fixture>::new()
     }
 }
 

@@ -37,7 +37,7 @@ fn bytes_used(path: &Path) -> u64 {
 }
 
 /// A snapshot, and a journal of several segments behind it.
-fn written(path: &Path) -> Stored {
+fn sample_log(path: &Path) -> Stored {
     let (mut log, mut snapshots, _) = DiskLog::open(path, CLUSTER, VOTER).unwrap().load().unwrap();
     log.write(&[batch(1, 2..102, 1000)]).unwrap();
     snapshots.save_snapshot(&snapshot(100, 50_000)).unwrap();
@@ -61,7 +61,7 @@ fn copy(from: &Path, to: &Path) {
 fn damage_in_any_file_stops_the_node() {
     let directory = tempfile::tempdir().unwrap();
     let (good, bad) = (directory.path().join("good"), directory.path().join("bad"));
-    let stored = written(&good);
+    let stored = sample_log(&good);
     assert_eq!(stored.entries.len(), 10_000);
     let names: Vec<_> = files(&good).iter().map(|file| file.file_name().unwrap().to_owned()).collect();
     let segments = names.iter().filter(|name| name.to_string_lossy().starts_with("journal")).count();
@@ -70,14 +70,14 @@ fn damage_in_any_file_stops_the_node() {
     for name in names.iter().filter(|name| *name != "lock") {
         let contents = fs::read(good.join(name)).unwrap();
         let used = contents.iter().rposition(|byte| *byte != 0).unwrap() + 1;
-        let mut check = |what: &str, damaged: Option<Vec<u8>>| {
+        let mut check = |label: &str, damaged: Option<Vec<u8>>| {
             copy(&good, &bad);
             match &damaged {
                 Some(contents) => fs::write(bad.join(name), contents).unwrap(),
                 None => fs::remove_file(bad.join(name)).unwrap(),
             }
             damages += 1;
-            let error = load(&bad).expect_err(&format!("{what} in {name:?}"));
+            let error = load(&bad).expect_err(&format!("{label} in {name:?}"));
             assert!(matches!(error, StorageError::Damaged { .. }), "{error}");
             assert!(error.to_string().contains(bad.to_str().unwrap()), "{error}");
             // Nothing is repaired: it is refused again.
@@ -102,7 +102,7 @@ fn damage_in_any_file_stops_the_node() {
 
 /// kill -9 in the middle of a write: what follows the acknowledged end is dropped.
 #[test]
-fn a_torn_end_is_dropped() {
+fn torn_tail_is_dropped() {
     for garbage in [&b"Qrec\x02\0\0\0"[..], &[0xff; 5000], &[&b"Qrec\x02\0\0\0\x20\0\0\0"[..], &[9; 70]].concat()] {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path();
@@ -123,7 +123,7 @@ fn a_torn_end_is_dropped() {
 }
 
 #[test]
-fn a_directory_has_one_process_and_one_owner() {
+fn directory_has_one_process_and_one_owner() {
     let directory = tempfile::tempdir().unwrap();
     let log = DiskLog::open(directory.path(), CLUSTER, VOTER).unwrap();
     assert!(matches!(DiskLog::open(directory.path(), CLUSTER, VOTER), Err(StorageError::InUse { .. })));
@@ -140,15 +140,15 @@ fn a_directory_has_one_process_and_one_owner() {
 }
 
 #[test]
-fn a_lock_is_handed_on_and_never_given_up_meanwhile() {
+fn lock_is_held_throughout_hand_over() {
     let (directory, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let first = DiskLog::open(directory.path(), CLUSTER, VOTER).unwrap();
     let lock = first.lock().unwrap();
     drop(first);
     let in_use = |found: Result<DiskLog, StorageError>| matches!(found, Err(StorageError::InUse { .. }));
     assert!(in_use(DiskLog::open(directory.path(), CLUSTER, VOTER)), "the descriptor holds it");
-    let of_another = DiskLog::open(other.path(), CLUSTER, VOTER).unwrap().lock().unwrap();
-    assert!(in_use(DiskLog::open_with_lock(directory.path(), CLUSTER, VOTER, of_another)));
+    let foreign_lock = DiskLog::open(other.path(), CLUSTER, VOTER).unwrap().lock().unwrap();
+    assert!(in_use(DiskLog::open_with_lock(directory.path(), CLUSTER, VOTER, foreign_lock)));
     let next = DiskLog::open_with_lock(directory.path(), CLUSTER, VOTER, lock).unwrap();
     assert!(in_use(DiskLog::open(directory.path(), CLUSTER, VOTER)));
     drop(next.load().unwrap());
@@ -157,24 +157,24 @@ fn a_lock_is_handed_on_and_never_given_up_meanwhile() {
 
 /// 200,000 entries of 128 bytes are some 30 MB of journal; snapshots keep the directory small.
 #[test]
-fn snapshots_free_the_space() {
+fn snapshots_free_disk_space() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path();
     let (mut log, mut snapshots, _) = DiskLog::open(path, CLUSTER, VOTER).unwrap().load().unwrap();
-    let mut most = 0;
+    let mut peak = 0;
     for i in 0..200 {
         log.write(&[batch(i + 1, 2 + i * 1000..1002 + i * 1000, 128)]).unwrap();
         if i % 20 == 19 {
             snapshots.save_snapshot(&snapshot(1001 + i * 1000, 100_000)).unwrap();
         }
-        most = most.max(bytes_used(path));
+        peak = peak.max(bytes_used(path));
     }
     log.write(&[batch(201, 200_002..200_003, 128)]).unwrap();
     let end = bytes_used(path);
-    assert!(most < 24 << 20, "{most} bytes at most");
+    assert!(peak < 24 << 20, "{peak} bytes at most");
     assert!(end < 10 << 20, "{end} bytes at the end");
-    let kinds = |prefix: &str| files(path).iter().filter(|file| file.to_string_lossy().contains(prefix)).count();
-    assert!(kinds("snapshot-") == 1 && kinds("journal-") <= 2, "{:?}", files(path));
+    let count_files = |prefix: &str| files(path).iter().filter(|file| file.to_string_lossy().contains(prefix)).count();
+    assert!(count_files("snapshot-") == 1 && count_files("journal-") <= 2, "{:?}", files(path));
     drop((log, snapshots));
     let stored = load(path).unwrap();
     assert_eq!(stored.entries.last().unwrap().index, 200_002);
@@ -183,7 +183,7 @@ fn snapshots_free_the_space() {
 
 /// A state of 64 MB and 20,000 entries. The example `storage_speed` measures how long this takes.
 #[test]
-fn a_large_state_is_loaded_whole() {
+fn large_state_loads_completely() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path();
     let (mut log, mut snapshots, _) = DiskLog::open(path, CLUSTER, VOTER).unwrap().load().unwrap();

@@ -2,5 +2,5 @@
 
 mod contract;
 mod disk;
-mod lost;
-mod power;
+mod log_loss;
+mod power_loss;

@@ -7,7 +7,7 @@ use model::{BootTime, WallTime};
 use std::collections::VecDeque;
 
 /// Between two tries. After the last one the event is given up.
-const TRY_AGAIN_MS: [u64; 6] = [5_000, 15_000, 60_000, 120_000, 300_000, 600_000];
+const RETRY_DELAYS_MS: [u64; 6] = [5_000, 15_000, 60_000, 120_000, 300_000, 600_000];
 
 #[derive(Debug)]
 pub struct Backlog {
@@ -21,10 +21,10 @@ pub struct Backlog {
 
 /// One to be told now.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Next {
+pub struct DueDelivery {
     pub event: Event,
     /// Events before it that are left out.
-    pub left_out: u64,
+    pub skipped: u64,
     /// With this one.
     pub tries: u32,
     /// There will be no other.
@@ -33,18 +33,18 @@ pub struct Next {
 
 impl Backlog {
     /// `told`: the last event that was told, by this leader or an earlier one. Without one it begins with the next event.
-    pub fn new(told: Option<u64>, state: &State) -> Backlog {
+    pub fn new(last_delivered: Option<u64>, state: &State) -> Backlog {
         let newest = state.last_event();
-        let seen = told.map_or(newest, |told| told.min(newest));
+        let seen = last_delivered.map_or(newest, |last_delivered| last_delivered.min(newest));
         Backlog { seen, waiting: VecDeque::new(), tries: 0, not_before: BootTime(0) }
     }
 
-    pub fn take_in(&mut self, state: &State, is_wanted: impl Fn(&Event) -> bool) {
+    pub fn enqueue_new_events(&mut self, state: &State, filter: impl Fn(&Event) -> bool) {
         if state.last_event() > self.seen {
-            let news = state.events_after(self.seen, usize::MAX);
+            let new_events = state.events_after(self.seen, usize::MAX);
             self.seen = state.last_event();
-            self.waiting.extend(news.into_iter().filter(is_wanted));
-            let surplus = self.waiting.len().saturating_sub(cluster_state::outcome::EVENTS_KEPT);
+            self.waiting.extend(new_events.into_iter().filter(filter));
+            let surplus = self.waiting.len().saturating_sub(cluster_state::outcome::EVENTS_MAX);
             self.waiting.drain(..surplus);
         }
     }
@@ -55,28 +55,28 @@ impl Backlog {
 
     /// `recent`: when the latest deliveries were. With the last one that is free in the window all that waits is summed up, so that who is told
     /// little knows how it ended.
-    pub fn next(&self, now: BootTime, wall: WallTime, recent: &[WallTime], at_most: usize) -> Option<Next> {
+    pub fn next(&self, now: BootTime, wall: WallTime, recent: &[WallTime], rate_limit: usize) -> Option<DueDelivery> {
         // A clock that was set back delays nothing.
         let is_recent = |at: &&WallTime| at.0 <= wall.0 && wall.0 - at.0 < WINDOW_MS;
-        let free = at_most.saturating_sub(recent.iter().filter(is_recent).count());
-        let (event, left_out) = match free {
+        let free = rate_limit.saturating_sub(recent.iter().filter(is_recent).count());
+        let (event, skipped) = match free {
             _ if now < self.not_before => return None,
             0 => return None,
             1 => (self.waiting.back()?, self.waiting.len() as u64 - 1),
             _ => (self.waiting.front()?, 0),
         };
-        let is_last_try = self.tries >= TRY_AGAIN_MS.len();
-        Some(Next { event: event.clone(), left_out, tries: self.tries as u32 + 1, is_last_try })
+        let is_last_try = self.tries >= RETRY_DELAYS_MS.len();
+        Some(DueDelivery { event: event.clone(), skipped, tries: self.tries as u32 + 1, is_last_try })
     }
 
     /// The event, and those before it, are done.
-    pub fn settle(&mut self, event: u64) {
+    pub fn complete(&mut self, event: u64) {
         self.waiting.retain(|waiting| waiting.sequence > event);
         (self.tries, self.not_before) = (0, BootTime(0));
     }
 
-    pub fn put_off(&mut self, now: BootTime) {
-        let delay_ms = TRY_AGAIN_MS[self.tries.min(TRY_AGAIN_MS.len() - 1)];
+    pub fn schedule_retry(&mut self, now: BootTime) {
+        let delay_ms = RETRY_DELAYS_MS[self.tries.min(RETRY_DELAYS_MS.len() - 1)];
         (self.tries, self.not_before) = (self.tries + 1, now.plus_ms(delay_ms));
     }
 }
@@ -86,70 +86,70 @@ mod tests {
     use super::*;
     use cluster_state::command::{ClusterCommand, Command};
     use model::health::HealthFault;
-    use state_fixture::{done, joined};
+    use state_fixture::{apply_ok, joined};
 
     const AT: WallTime = WallTime(10 * WINDOW_MS);
 
-    fn happen(state: &mut State, number: usize) {
+    fn add_events(state: &mut State, number: usize) {
         for _ in 0..number {
             let id = state.last_event().to_string();
             let fault = HealthFault { id, ..HealthFault::default() };
-            done(state, Command::Cluster(ClusterCommand::AddHealthFault(fault)));
+            apply_ok(state, Command::Cluster(ClusterCommand::AddHealthFault(fault)));
         }
     }
 
     /// Sequence numbers of what is told at once, with the number left out before each.
-    fn tell_all(backlog: &mut Backlog, recent: &mut Vec<WallTime>, wall: WallTime) -> Vec<(u64, u64)> {
-        let mut told = Vec::new();
+    fn deliver_all(backlog: &mut Backlog, recent: &mut Vec<WallTime>, wall: WallTime) -> Vec<(u64, u64)> {
+        let mut delivered = Vec::new();
         while let Some(next) = backlog.next(BootTime(0), wall, recent, 3) {
-            backlog.settle(next.event.sequence);
+            backlog.complete(next.event.sequence);
             recent.push(wall);
-            told.push((next.event.sequence, next.left_out));
+            delivered.push((next.event.sequence, next.skipped));
         }
-        told
+        delivered
     }
 
     #[test]
-    fn of_too_many_the_newest_is_told() {
+    fn rate_limit_skips_to_the_newest_event() {
         let mut state = joined(1);
         let first = state.last_event();
         let (mut backlog, mut recent) = (Backlog::new(Some(first), &state), Vec::new());
-        happen(&mut state, 10);
-        backlog.take_in(&state, |_| true);
-        assert_eq!(tell_all(&mut backlog, &mut recent, AT), [(first + 1, 0), (first + 2, 0), (first + 10, 7)]);
-        happen(&mut state, 2);
-        backlog.take_in(&state, |_| true);
+        add_events(&mut state, 10);
+        backlog.enqueue_new_events(&state, |_| true);
+        assert_eq!(deliver_all(&mut backlog, &mut recent, AT), [(first + 1, 0), (first + 2, 0), (first + 10, 7)]);
+        add_events(&mut state, 2);
+        backlog.enqueue_new_events(&state, |_| true);
         let later = |ms| WallTime(AT.0 + ms);
-        assert_eq!(tell_all(&mut backlog, &mut recent, later(WINDOW_MS - 1)), []);
-        assert_eq!(tell_all(&mut backlog, &mut recent, later(WINDOW_MS)), [(first + 11, 0), (first + 12, 0)]);
+        assert_eq!(deliver_all(&mut backlog, &mut recent, later(WINDOW_MS - 1)), []);
+        assert_eq!(deliver_all(&mut backlog, &mut recent, later(WINDOW_MS)), [(first + 11, 0), (first + 12, 0)]);
     }
 
     #[test]
-    fn who_tells_next_goes_on_where_the_last_one_was() {
+    fn new_leader_resumes_after_the_last_delivered_event() {
         let mut state = joined(1);
-        let told = state.last_event();
-        happen(&mut state, 3);
-        let next = |told| {
-            let mut backlog = Backlog::new(told, &state);
-            backlog.take_in(&state, |event| event.sequence % 2 == 0);
+        let delivered = state.last_event();
+        add_events(&mut state, 3);
+        let next = |delivered| {
+            let mut backlog = Backlog::new(delivered, &state);
+            backlog.enqueue_new_events(&state, |event| event.sequence % 2 == 0);
             backlog.next(BootTime(0), AT, &[], 3).map(|next| next.event.sequence)
         };
-        assert_eq!(next(Some(told)), (told + 1..=told + 3).find(|sequence| sequence % 2 == 0));
+        assert_eq!(next(Some(delivered)), (delivered + 1..=delivered + 3).find(|sequence| sequence % 2 == 0));
         assert_eq!(next(None), None, "what was before is no news");
         assert_eq!(next(Some(u64::MAX)), None);
     }
 
     #[test]
-    fn a_try_that_fails_is_made_again_later_and_later_and_then_no_more() {
+    fn failed_delivery_backs_off_then_gives_up() {
         let mut state = joined(1);
         let mut backlog = Backlog::new(Some(state.last_event()), &state);
-        happen(&mut state, 1);
-        backlog.take_in(&state, |_| true);
+        add_events(&mut state, 1);
+        backlog.enqueue_new_events(&state, |_| true);
         let mut now = BootTime(0);
-        for (tries, delay_ms) in (1..).zip(TRY_AGAIN_MS) {
+        for (tries, delay_ms) in (1..).zip(RETRY_DELAYS_MS) {
             let next = backlog.next(now, AT, &[], 3).expect("it is time");
             assert_eq!((next.tries, next.is_last_try), (tries, false));
-            backlog.put_off(now);
+            backlog.schedule_retry(now);
             assert_eq!(backlog.next(now.plus_ms(delay_ms - 1), AT, &[], 3), None);
             now = now.plus_ms(delay_ms);
         }

@@ -2,8 +2,8 @@
 
 use super::message::Message;
 use crate::api::ClientApi;
-use crate::posting::post;
-use crate::program::Program;
+use crate::system::http_post::post;
+use crate::system::subprocess::Program;
 use api::alert::Way;
 use cluster_state::State;
 use ring::hmac;
@@ -11,31 +11,31 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// Proves to a webhook that it was this cluster: HMAC-SHA256 of the body with the secret that both know.
-const SIGNATURE: &str = "X-Quorate-Signature";
-const PROGRAM_LIMIT: Duration = Duration::from_secs(30);
+const SIGNATURE_HEADER: &str = "X-Quorate-Signature";
+const PROGRAM_TIMEOUT: Duration = Duration::from_secs(30);
 /// Where the program for mail is if not in the path.
-const FOLDERS_OF_SENDMAIL: [&str; 3] = ["/usr/sbin", "/usr/lib", "/usr/bin"];
+const SENDMAIL_DIRECTORIES: [&str; 3] = ["/usr/sbin", "/usr/lib", "/usr/bin"];
 
 /// Answers why it was not delivered.
 pub async fn deliver(api: &ClientApi, state: &State, way: &Way, message: &Message) -> Result<(), String> {
     match way {
         Way::Command { line, user } => {
-            let mut variables = message.variables();
+            let mut env = message.env_vars();
             // So that `quorate` finds this cluster there.
-            variables.push(("QUORATE_CLUSTER", api.settings.socket.display().to_string()));
-            let program = Program { words: words(line, user), variables, input: message.to_json() };
+            env.push(("QUORATE_CLUSTER", api.settings.socket.display().to_string()));
+            let program = Program { args: shell_args(line, user), env, input: message.to_json() };
             // It may be missing on this node alone.
-            program.run_niced(PROGRAM_LIMIT).await.map_err(|why| format!("on {} {why}", message.node))
+            program.run_niced(PROGRAM_TIMEOUT).await.map_err(|why| format!("on {} {why}", message.node))
         }
         Way::Webhook { url, secret, text_only, .. } => {
-            let (url, secret) = (open(api, state, url)?, open(api, state, secret)?);
-            call(&url, &secret, if *text_only { message.to_text_json() } else { message.to_json() }).await
+            let (url, secret) = (decrypt(api, state, url)?, decrypt(api, state, secret)?);
+            post_webhook(&url, &secret, if *text_only { message.to_text_json() } else { message.to_json() }).await
         }
         Way::Mail { to } => {
             let sendmail =
                 sendmail().ok_or_else(|| format!("{} has no program sendmail, which sends mail", message.node))?;
-            let words = [sendmail.as_str(), "-i"].into_iter().chain(to.iter().map(String::as_str)).collect();
-            Program { words, variables: Vec::new(), input: message.to_mail(to) }.run_niced(PROGRAM_LIMIT).await
+            let args = [sendmail.as_str(), "-i"].into_iter().chain(to.iter().map(String::as_str)).collect();
+            Program { args, env: Vec::new(), input: message.to_mail(to) }.run_niced(PROGRAM_TIMEOUT).await
         }
     }
 }
@@ -43,13 +43,13 @@ pub async fn deliver(api: &ClientApi, state: &State, way: &Way, message: &Messag
 /// The program that every system for mail brings along.
 fn sendmail() -> Option<String> {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    let mut folders = std::env::split_paths(&path).chain(FOLDERS_OF_SENDMAIL.map(PathBuf::from));
-    folders.find_map(|folder| {
-        folder.join("sendmail").into_os_string().into_string().ok().filter(|it| Path::new(it).exists())
+    let mut directories = std::env::split_paths(&path).chain(SENDMAIL_DIRECTORIES.map(PathBuf::from));
+    directories.find_map(|directory| {
+        directory.join("sendmail").into_os_string().into_string().ok().filter(|it| Path::new(it).exists())
     })
 }
 
-fn words<'a>(line: &'a str, user: &'a str) -> Vec<&'a str> {
+fn shell_args<'a>(line: &'a str, user: &'a str) -> Vec<&'a str> {
     let shell = ["/bin/sh", "-c", line];
     match user {
         "" => shell.to_vec(),
@@ -58,15 +58,15 @@ fn words<'a>(line: &'a str, user: &'a str) -> Vec<&'a str> {
 }
 
 /// What the cluster has encrypted in the name of the resource that every cluster has.
-fn open(api: &ClientApi, state: &State, text: &str) -> Result<String, String> {
+fn decrypt(api: &ClientApi, state: &State, text: &str) -> Result<String, String> {
     let resource = state.config().cluster.cluster_name_resource.ok_or("there is no cluster yet")?;
-    let opened = api.vault.open_text(state, resource, text);
-    opened.map_err(|refusal| format!("its URL cannot be read: {}", refusal.message))
+    let decrypted = api.vault.decrypt_text(state, resource, text);
+    decrypted.map_err(|refusal| format!("its URL cannot be read: {}", refusal.message))
 }
 
-async fn call(url: &str, secret: &str, body: Vec<u8>) -> Result<(), String> {
+async fn post_webhook(url: &str, secret: &str, body: Vec<u8>) -> Result<(), String> {
     let signature = format!("sha256={}", sign(secret, &body));
-    let headers = [(SIGNATURE, signature.as_str())];
+    let headers = [(SIGNATURE_HEADER, signature.as_str())];
     post(url, if secret.is_empty() { &[] } else { &headers }, body).await
 }
 
@@ -84,50 +84,53 @@ mod tests {
     fn server(status: &'static str) -> (String, std::thread::JoinHandle<String>) {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let url = format!("http://{}/hook?token=secret", listener.local_addr().expect("bound"));
-        let asked = std::thread::spawn(move || {
+        let request = std::thread::spawn(move || {
             let (mut stream, _) = listener.accept().expect("a caller");
-            let (mut asked, mut piece) = (Vec::new(), [0; 1_024]);
-            while !asked.ends_with(b"}") {
-                let length = stream.read(&mut piece).expect("a question");
-                asked.extend_from_slice(&piece[..length]);
+            let (mut request, mut chunk) = (Vec::new(), [0; 1_024]);
+            while !request.ends_with(b"}") {
+                let length = stream.read(&mut chunk).expect("a question");
+                request.extend_from_slice(&chunk[..length]);
             }
-            let answer = format!("HTTP/1.1 {status}\r\nContent-Length: 4\r\nConnection: close\r\n\r\nbusy");
-            stream.write_all(answer.as_bytes()).expect("it is read");
-            String::from_utf8(asked).expect("text")
+            let response = format!("HTTP/1.1 {status}\r\nContent-Length: 4\r\nConnection: close\r\n\r\nbusy");
+            stream.write_all(response.as_bytes()).expect("it is read");
+            String::from_utf8(request).expect("text")
         });
-        (url, asked)
+        (url, request)
     }
 
     #[tokio::test]
-    async fn a_webhook_gets_the_event_and_a_proof_of_who_sends_it() {
-        let (url, asked) = server("204 No Content");
-        assert_eq!(call(&url, "key", b"{}".to_vec()).await, Ok(()));
-        let asked = asked.join().expect("it was asked").to_lowercase();
-        assert!(asked.starts_with("post /hook?token=secret http/1.1"), "{asked}");
-        assert!(asked.contains("content-type: application/json"), "{asked}");
-        assert!(asked.contains(&format!("x-quorate-signature: sha256={}", sign("key", b"{}"))), "{asked}");
+    async fn webhook_receives_signed_json() {
+        let (url, request) = server("204 No Content");
+        assert_eq!(post_webhook(&url, "key", b"{}".to_vec()).await, Ok(()));
+        let request = request.join().expect("it was asked").to_lowercase();
+        assert!(request.starts_with("post /hook?token=secret http/1.1"), "{request}");
+        assert!(request.contains("content-type: application/json"), "{request}");
+        assert!(request.contains(&format!("x-quorate-signature: sha256={}", sign("key", b"{}"))), "{request}");
     }
 
     #[tokio::test]
-    async fn a_refusal_says_why_and_keeps_the_secret() {
-        let (url, asked) = server("503 Service Unavailable");
-        assert_eq!(call(&url, "", b"{}".to_vec()).await, Err("it answers 503 Service Unavailable: busy".into()));
-        assert!(!asked.join().expect("it was asked").to_lowercase().contains("x-quorate-signature"));
+    async fn webhook_error_gives_the_reason_but_not_the_url_secret() {
+        let (url, request) = server("503 Service Unavailable");
+        assert_eq!(
+            post_webhook(&url, "", b"{}".to_vec()).await,
+            Err("it answers 503 Service Unavailable: busy".into())
+        );
+        assert!(!request.join().expect("it was asked").to_lowercase().contains("x-quorate-signature"));
         // There is no answer any more.
-        let why = call(&url, "", b"{}".to_vec()).await.expect_err("the server has ended");
+        let why = post_webhook(&url, "", b"{}".to_vec()).await.expect_err("the server has ended");
         assert!(!why.contains("secret"), "{why}");
     }
 
     /// RFC 4231, test case 2.
     #[test]
-    fn the_proof_is_a_common_one() {
+    fn signature_is_standard_hmac_sha256() {
         let signature = "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843";
         assert_eq!(sign("Jefe", b"what do ya want for nothing?"), signature);
     }
 
     #[test]
-    fn a_command_runs_as_somebody_else_only_when_one_is_named() {
-        assert_eq!(words("true", ""), ["/bin/sh", "-c", "true"]);
-        assert_eq!(words("true", "nobody"), ["runuser", "-u", "nobody", "--", "/bin/sh", "-c", "true"]);
+    fn command_switches_user_only_if_one_is_set() {
+        assert_eq!(shell_args("true", ""), ["/bin/sh", "-c", "true"]);
+        assert_eq!(shell_args("true", "nobody"), ["runuser", "-u", "nobody", "--", "/bin/sh", "-c", "true"]);
     }
 }

@@ -1,7 +1,7 @@
 //! What an alert says, in the form that each way takes.
 
 use crate::api::node_name;
-use crate::published::Published;
+use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use cluster_state::outcome::{Event, Level};
 use model::Requester;
@@ -9,7 +9,7 @@ use serde::{Serialize, Serializer};
 use std::fmt::Write;
 
 /// Of a subject of a mail; the text stands in the mail again.
-const SUBJECT_CHARACTERS: usize = 120;
+const SUBJECT_CHARS_MAX: usize = 120;
 
 /// As JSON it is what a command reads and a webhook is sent. A member is never renamed or removed.
 #[derive(Serialize, Clone, Debug)]
@@ -24,12 +24,12 @@ pub struct Message {
     /// Events since the one that was told last, which were too many to be told.
     pub left_out: u64,
     /// Null in a test, and where no event could be recorded.
-    pub event: Option<EventFacts>,
+    pub event: Option<EventDetails>,
 }
 
 /// With the names that `quorate events -o json` has.
 #[derive(Serialize, Clone, Debug)]
-pub struct EventFacts {
+pub struct EventDetails {
     sequence: u64,
     /// RFC 3339, UTC.
     time: String,
@@ -58,15 +58,15 @@ fn as_object<S: Serializer>(phases: &[(&'static str, u32)], serializer: S) -> Re
     serializer.collect_map(phases.iter().copied())
 }
 
-impl EventFacts {
-    fn of(state: &State, event: &Event) -> EventFacts {
+impl EventDetails {
+    fn from_event(state: &State, event: &Event) -> EventDetails {
         let (account, machine) = Requester::parts(event.requester.as_ref());
-        let known = |text: String| (!text.is_empty()).then_some(text);
+        let non_empty = |text: String| (!text.is_empty()).then_some(text);
         let refused = event.refused.iter();
-        EventFacts {
+        EventDetails {
             sequence: event.sequence,
             time: crate::api::rfc3339(event.wall),
-            number: event.text.sentence().number(),
+            number: event.text.id().number(),
             subject_kind: event.subject.kind.name().replace(' ', "_"),
             subject_id: event.subject.id.clone(),
             subject_name: event.subject.name.clone(),
@@ -76,15 +76,15 @@ impl EventFacts {
                 .collect(),
             phases: event.phases.iter().map(|(phase, ms)| (phase.name(), *ms)).collect(),
             reason: event.reason.as_ref().map(ToString::to_string),
-            account: known(account),
-            machine: known(machine),
+            account: non_empty(account),
+            machine: non_empty(machine),
         }
     }
 }
 
 impl Message {
     /// Of no event.
-    pub fn new(published: &Published, node: &str, alert: &str, level: Level, text: impl Into<String>) -> Message {
+    pub fn new(published: &PublishedState, node: &str, alert: &str, level: Level, text: impl Into<String>) -> Message {
         Message {
             cluster: published.state.config().cluster.name.clone(),
             node: node.into(),
@@ -96,9 +96,9 @@ impl Message {
         }
     }
 
-    pub fn of(published: &Published, node: &str, alert: &str, event: &Event, left_out: u64) -> Message {
+    pub fn from_event(published: &PublishedState, node: &str, alert: &str, event: &Event, left_out: u64) -> Message {
         let message = Message::new(published, node, alert, event.level, event.text.to_string());
-        Message { left_out, event: Some(EventFacts::of(&published.state, event)), ..message }
+        Message { left_out, event: Some(EventDetails::from_event(&published.state, event)), ..message }
     }
 
     pub fn to_json(&self) -> Vec<u8> {
@@ -111,11 +111,11 @@ impl Message {
     }
 
     fn line(&self) -> String {
-        let left_out = self.left_out_in_words().map(|words| format!(" ({words})"));
+        let left_out = self.skipped_note().map(|note| format!(" ({note})"));
         format!("[{}] {}: {}{}", self.cluster, self.level, self.text, left_out.unwrap_or_default())
     }
 
-    fn left_out_in_words(&self) -> Option<String> {
+    fn skipped_note(&self) -> Option<String> {
         match self.left_out {
             0 => None,
             1 => Some("1 event before it was left out".into()),
@@ -124,7 +124,7 @@ impl Message {
     }
 
     /// For a command.
-    pub fn variables(&self) -> Vec<(&'static str, String)> {
+    pub fn env_vars(&self) -> Vec<(&'static str, String)> {
         let mut variables = vec![
             ("QUORATE_CLUSTER_NAME", self.cluster.clone()),
             ("QUORATE_NODE_NAME", self.node.clone()),
@@ -151,16 +151,16 @@ impl Message {
 
     /// RFC 5322, without the fields that the program for mail adds.
     pub fn to_mail(&self, to: &[String]) -> Vec<u8> {
-        let subject = model::name::cut(&format!("[{}] {}", self.cluster, self.text), SUBJECT_CHARACTERS);
+        let subject = model::name::truncate(&format!("[{}] {}", self.cluster, self.text), SUBJECT_CHARS_MAX);
         let mut mail = format!(
             "To: {}\nSubject: {}\nAuto-Submitted: auto-generated\nMIME-Version: 1.0\nContent-Type: text/plain; charset=utf-8\n\
              Content-Transfer-Encoding: 8bit\n\n{}\n",
             to.join(", "),
-            encoded_header(&subject),
+            encode_header(&subject),
             self.text
         );
-        if let Some(words) = self.left_out_in_words() {
-            let _ = writeln!(mail, "\n{words}.");
+        if let Some(note) = self.skipped_note() {
+            let _ = writeln!(mail, "\n{note}.");
         }
         if let Some(event) = &self.event {
             let _ =
@@ -172,23 +172,23 @@ impl Message {
 }
 
 /// RFC 2047: words of letters that every mail program knows. Plain text stays as it is.
-fn encoded_header(text: &str) -> String {
+fn encode_header(text: &str) -> String {
     /// A word with its frame has at most 75 characters.
-    const LETTERS_MOST: usize = 60;
+    const WORD_CHARS_MAX: usize = 60;
     if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
         return text.to_owned();
     }
     let mut words = vec![String::new()];
     for c in text.chars() {
         let mut bytes = [0; 4];
-        let letter = match c {
+        let encoded = match c {
             ' ' => "_".to_owned(),
             c if c.is_ascii_alphanumeric() => c.to_string(),
             c => c.encode_utf8(&mut bytes).bytes().map(|byte| format!("={byte:02X}")).collect(),
         };
         match words.last_mut() {
-            Some(word) if word.len() + letter.len() <= LETTERS_MOST => word.push_str(&letter),
-            _ => words.push(letter),
+            Some(word) if word.len() + encoded.len() <= WORD_CHARS_MAX => word.push_str(&encoded),
+            _ => words.push(encoded),
         }
     }
     let framed: Vec<String> = words.iter().map(|word| format!("=?UTF-8?Q?{word}?=")).collect();
@@ -202,14 +202,14 @@ mod tests {
     use state_fixture::joined;
 
     fn message() -> Message {
-        let published = Published { state: joined(1), status: Status::default(), handing_over: false };
+        let published = PublishedState { state: joined(1), status: Status::default(), handing_over: false };
         let event = published.state.events_after(0, usize::MAX).pop().expect("the node has joined");
-        Message::of(&published, "n1", "ops", &event, 3)
+        Message::from_event(&published, "n1", "ops", &event, 3)
     }
 
     /// Names are an interface: a change here breaks scripts.
     #[test]
-    fn members_and_variables_have_their_names() {
+    fn json_keys_and_variable_names_are_stable() {
         let json: serde_json::Value = serde_json::from_slice(&message().to_json()).unwrap();
         let names =
             |value: &serde_json::Value| value.as_object().unwrap().keys().cloned().collect::<Vec<_>>().join(" ");
@@ -218,7 +218,7 @@ mod tests {
             names(&json["event"]),
             "account machine number phases reason refused rule sequence subject_id subject_kind subject_name time"
         );
-        let variables: Vec<&str> = message().variables().into_iter().map(|(name, _)| name).collect();
+        let variables: Vec<&str> = message().env_vars().into_iter().map(|(name, _)| name).collect();
         assert_eq!(
             variables.join(" "),
             "QUORATE_CLUSTER_NAME QUORATE_NODE_NAME QUORATE_ALERT QUORATE_EVENT_LEVEL QUORATE_EVENT_TEXT QUORATE_EVENTS_LEFT_OUT \
@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mail_has_a_head_and_a_text() {
+    fn mail_has_headers_and_body() {
         let mail = String::from_utf8(message().to_mail(&["ada@example.org".into(), "root".into()])).unwrap();
         let (head, text) = mail.split_once("\n\n").unwrap();
         assert!(head.starts_with("To: ada@example.org, root\nSubject: [C] "), "{head}");
@@ -236,10 +236,10 @@ mod tests {
     }
 
     #[test]
-    fn a_header_is_plain_ascii() {
-        assert_eq!(encoded_header("Group \"Web\" moved"), "Group \"Web\" moved");
-        assert_eq!(encoded_header("Größe 2"), "=?UTF-8?Q?Gr=C3=B6=C3=9Fe_2?=");
-        let long = encoded_header(&"網".repeat(100));
+    fn header_is_encoded_as_ascii() {
+        assert_eq!(encode_header("Group \"Web\" moved"), "Group \"Web\" moved");
+        assert_eq!(encode_header("Größe 2"), "=?UTF-8?Q?Gr=C3=B6=C3=9Fe_2?=");
+        let long = encode_header(&"網".repeat(100));
         assert!(long.is_ascii() && long.lines().all(|line| line.trim().len() <= 75), "{long}");
     }
 }

@@ -6,24 +6,24 @@
 
 mod backlog;
 mod deliver;
+mod filter;
 mod message;
-mod quorum;
-mod record;
-mod topic;
+mod progress;
+mod quorum_loss;
 
-pub use quorum::watch as watch_quorum;
-pub use topic::topics_of;
+pub use filter::topics_of;
+pub use quorum_loss::watch as watch_quorum;
 
 use crate::api::ClientApi;
-use crate::clock::{boot_time, wall_time};
-use crate::metrics::{ALERTS_GIVEN_UP, ALERTS_TOLD};
-use crate::published::Published;
+use crate::metrics::{ALERTS_DELIVERED, ALERTS_GIVEN_UP};
+use crate::runtime::published_state::PublishedState;
+use crate::system::clock::{boot_time, wall_time};
 use api::alert::{Alert, Delivery};
-use backlog::{Backlog, Next};
+use backlog::{Backlog, DueDelivery};
 use cluster_state::outcome::Level;
 use message::Message;
 use model::Version;
-use record::Progress;
+use progress::Progress;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -32,129 +32,139 @@ use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 /// What happens together is looked at once.
-const SETTLED: Duration = Duration::from_millis(100);
+const DEBOUNCE: Duration = Duration::from_millis(100);
 /// While something waits for its time.
-const LOOK_AGAIN: Duration = Duration::from_secs(1);
-const NOTHING_WAITS: Duration = Duration::from_secs(3_600);
-const TEST: &str = "This is a test: nothing has happened";
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+const IDLE_INTERVAL: Duration = Duration::from_secs(3_600);
+const TEST_MESSAGE: &str = "This is a test: nothing has happened";
 
 /// As long as the service runs.
 pub async fn watch(api: ClientApi) {
     let mut latest = api.router.latest.clone();
-    let mut teller = Teller { api, works: BTreeMap::new(), telling: JoinSet::new(), said: String::new() };
+    let mut dispatcher =
+        AlertDispatcher { api, queues: BTreeMap::new(), deliveries: JoinSet::new(), logged_errors: String::new() };
     loop {
-        teller.look(&latest.get()).await;
-        let rest = if teller.works.values().all(|work| work.backlog.is_empty()) { NOTHING_WAITS } else { LOOK_AGAIN };
+        dispatcher.poll(&latest.get()).await;
+        let idle_time = if dispatcher.queues.values().all(|queue| queue.backlog.is_empty()) {
+            IDLE_INTERVAL
+        } else {
+            POLL_INTERVAL
+        };
         tokio::select! {
             changed = latest.changed() => if !changed { return },
-            Some(done) = teller.telling.join_next() => teller.take(done.ok()),
-            () = sleep(rest) => {}
+            Some(outcome) = dispatcher.deliveries.join_next() => dispatcher.handle_outcome(outcome.ok()),
+            () = sleep(idle_time) => {}
         }
-        sleep(SETTLED).await;
+        sleep(DEBOUNCE).await;
     }
 }
 
-struct Teller {
+struct AlertDispatcher {
     api: ClientApi,
     /// By the names of the alerts.
-    works: BTreeMap<String, Work>,
-    telling: JoinSet<Done>,
+    queues: BTreeMap<String, AlertQueue>,
+    deliveries: JoinSet<DeliveryOutcome>,
     /// What was wrong with alerts that cannot be read.
-    said: String,
+    logged_errors: String,
 }
 
-struct Work {
+struct AlertQueue {
     backlog: Backlog,
-    is_telling: bool,
+    in_flight: bool,
 }
 
 /// A try has ended.
-struct Done {
+struct DeliveryOutcome {
     alert: String,
     /// 0 for a test.
     event: u64,
     /// It is not told again.
-    is_settled: bool,
+    is_final: bool,
 }
 
-impl Teller {
-    async fn look(&mut self, published: &Arc<Published>) {
+impl AlertDispatcher {
+    async fn poll(&mut self, published: &Arc<PublishedState>) {
         // Before that level the leader may run a program without alerts.
-        if published.state.version() < Version::SECOND || !self.api.leads_for_certain(published) {
-            self.works.retain(|_, work| work.is_telling);
-            if self.works.is_empty() {
-                record::give_turn_back(&self.api, &published.state).await;
+        if published.state.version() < Version::SECOND || !self.api.is_confirmed_leader(published) {
+            self.queues.retain(|_, queue| queue.in_flight);
+            if self.queues.is_empty() {
+                progress::release_sender_lock(&self.api, &published.state).await;
             }
             return;
         }
-        let alerts = record::configured(&published.state, &mut self.said);
-        self.works.retain(|name, work| work.is_telling || alerts.iter().any(|alert| alert.name == *name));
+        let alerts = progress::configured_alerts(&published.state, &mut self.logged_errors);
+        self.queues.retain(|name, queue| queue.in_flight || alerts.iter().any(|alert| alert.name == *name));
         for alert in alerts {
-            self.look_at(published, alert).await;
+            self.poll_alert(published, alert).await;
         }
     }
 
-    async fn look_at(&mut self, published: &Arc<Published>, alert: Alert) {
+    async fn poll_alert(&mut self, published: &Arc<PublishedState>, alert: Alert) {
         let state = &published.state;
-        let progress = Progress::of(state, &alert.name);
-        let new = || Work { backlog: Backlog::new(progress.told, state), is_telling: false };
-        let work = self.works.entry(alert.name.clone()).or_insert_with(new);
-        work.backlog.take_in(state, |event| alert.enabled && topic::is_wanted(&alert, state, event));
-        if work.is_telling {
+        let progress = Progress::load(state, &alert.name);
+        let new = || AlertQueue { backlog: Backlog::new(progress.last_delivered, state), in_flight: false };
+        let queue = self.queues.entry(alert.name.clone()).or_insert_with(new);
+        queue.backlog.enqueue_new_events(state, |event| alert.enabled && filter::matches_event(&alert, state, event));
+        if queue.in_flight {
             return;
         }
         let recent = progress.recent();
         let next = match progress.test {
             Some(_) => None,
-            None => match work.backlog.next(boot_time(), wall_time(), &recent, alert.at_most as usize) {
+            None => match queue.backlog.next(boot_time(), wall_time(), &recent, alert.at_most as usize) {
                 Some(next) => Some(next),
                 None => return,
             },
         };
-        if record::take_turn(&self.api, state).await {
-            work.is_telling = true;
-            self.telling.spawn(tell(self.api.clone(), published.clone(), alert, next));
+        if progress::acquire_sender_lock(&self.api, state).await {
+            queue.in_flight = true;
+            self.deliveries.spawn(attempt_delivery(self.api.clone(), published.clone(), alert, next));
         }
     }
 
     /// `None`: a try has panicked, and it is not known which. All alerts go on from what is recorded.
-    fn take(&mut self, done: Option<Done>) {
-        let Some(Done { alert, event, is_settled }) = done else {
-            self.telling = JoinSet::new();
-            self.works.clear();
+    fn handle_outcome(&mut self, outcome: Option<DeliveryOutcome>) {
+        let Some(DeliveryOutcome { alert, event, is_final }) = outcome else {
+            self.deliveries = JoinSet::new();
+            self.queues.clear();
             return;
         };
-        let Some(work) = self.works.get_mut(&alert) else { return };
-        work.is_telling = false;
-        match (event, is_settled) {
+        let Some(queue) = self.queues.get_mut(&alert) else { return };
+        queue.in_flight = false;
+        match (event, is_final) {
             (0, _) => {}
-            (event, true) => work.backlog.settle(event),
-            (_, false) => work.backlog.put_off(boot_time()),
+            (event, true) => queue.backlog.complete(event),
+            (_, false) => queue.backlog.schedule_retry(boot_time()),
         }
     }
 }
 
 /// One try, and what became of it. Without an event it is a test.
-async fn tell(api: ClientApi, published: Arc<Published>, alert: Alert, next: Option<Next>) -> Done {
+async fn attempt_delivery(
+    api: ClientApi,
+    published: Arc<PublishedState>,
+    alert: Alert,
+    next: Option<DueDelivery>,
+) -> DeliveryOutcome {
     let (node, name) = (&api.settings.node_name, &alert.name);
     let message = match &next {
-        Some(next) => Message::of(&published, node, name, &next.event, next.left_out),
-        None => Message::new(&published, node, name, Level::Information, TEST),
+        Some(next) => Message::from_event(&published, node, name, &next.event, next.skipped),
+        None => Message::new(&published, node, name, Level::Information, TEST_MESSAGE),
     };
-    let told = deliver::deliver(&api, &published.state, &alert.way, &message).await;
+    let result = deliver::deliver(&api, &published.state, &alert.way, &message).await;
     let (event, tries) = next.as_ref().map_or((0, 1), |next| (next.event.sequence, next.tries));
-    let is_settled = told.is_ok() || next.as_ref().is_none_or(|next| next.is_last_try);
-    match &told {
+    let is_final = result.is_ok() || next.as_ref().is_none_or(|next| next.is_last_try);
+    match &result {
         Ok(()) => tracing::info!(alert = name, event, "the alert was delivered"),
         Err(why) => tracing::warn!(alert = name, event, tries, "the alert could not be delivered: {why}"),
     }
-    if is_settled {
-        let outcome = if told.is_ok() { &ALERTS_TOLD } else { &ALERTS_GIVEN_UP };
+    if is_final {
+        let outcome = if result.is_ok() { &ALERTS_DELIVERED } else { &ALERTS_GIVEN_UP };
         outcome.fetch_add(1, Relaxed);
-        let failure = told.err().unwrap_or_default();
+        let failure = result.err().unwrap_or_default();
         let (wall, left_out) = (wall_time(), message.left_out);
         let delivery = Delivery { wall, event, tries, left_out, failure, text: message.text };
-        if let Err(refusal) = record::record(&api.router, name, &delivery).await {
+        if let Err(refusal) = progress::record_delivery(&api.router, name, &delivery).await {
             tracing::warn!(
                 alert = name,
                 "what was told could not be recorded, and may be told again: {}",
@@ -162,5 +172,5 @@ async fn tell(api: ClientApi, published: Arc<Published>, alert: Alert, next: Opt
             );
         }
     }
-    Done { alert: alert.name, event, is_settled }
+    DeliveryOutcome { alert: alert.name, event, is_final }
 }

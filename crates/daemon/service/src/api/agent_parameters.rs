@@ -1,4 +1,4 @@
-//! What the cluster keeps of an agent, below the key of its resource type: its time limits as properties of the type, and in the key `Agent` a key for
+//! What the cluster keeps of an agent, below the key of its resource type: its time limits as properties of the type, and in the key `FenceAgent` a key for
 //! each parameter. From there come the lists of private properties and the checks of their values.
 
 use api::keys::{Object, PARAMETERS};
@@ -9,7 +9,7 @@ use model::hive::{Key, join};
 use model::limit::milliseconds;
 use model::release::TERMINATE_TIMEOUT;
 use model::{ObjectKind, Refusal, Value, Win32Code, fold, shell_word};
-use ocf::{Definition, ValueType};
+use ocf::{AgentMetadata, ValueType};
 use proto::client as wire;
 use proto::command::value_to_wire;
 use resource_types::ocf::{AgentName, MONITOR_DEPTH, MONITOR_TIMEOUT, RELOAD_ACTION, RELOADABLE, is_parameter};
@@ -19,7 +19,7 @@ use std::time::Duration;
 
 const AGENT: &str = "Agent";
 // Of a parameter.
-const MEANING: &str = "Meaning";
+const PARAMETER_DESCRIPTION: &str = "Meaning";
 const DEFAULT: &str = "Default";
 const TYPE: &str = "Type";
 const REQUIRED: &str = "Required";
@@ -29,16 +29,16 @@ const INTEGER: &str = "integer";
 const BOOLEAN: &str = "boolean";
 
 /// The least that the property DeadlockTimeout takes.
-const DEADLOCK_MIN: Duration = Duration::from_secs(30);
+const DEADLOCK_TIMEOUT_MIN: Duration = Duration::from_secs(30);
 
 /// What is written below the key of the type.
-pub(super) fn steps_of(type_name: &str, definition: &Definition) -> Vec<BatchStep> {
+pub(super) fn metadata_steps(type_name: &str, definition: &AgentMetadata) -> Vec<BatchStep> {
     let set = |name: &str, value: Value| BatchStep::SetValue { name: name.into(), value };
     let text = |name: &str, text: &str| (!text.is_empty()).then(|| set(name, Value::Sz(text.into())));
     let ms = |name: &str, time: Duration| set(name, Value::Dword(milliseconds(time)));
-    let mut steps: Vec<BatchStep> = text("Description", &definition.meaning).into_iter().collect();
+    let mut steps: Vec<BatchStep> = text("Description", &definition.description).into_iter().collect();
     if let Some(limit) = definition.timeout(&["start", "stop"]) {
-        steps.extend([ms("PendingTimeout", limit), ms("DeadlockTimeout", limit.max(DEADLOCK_MIN))]);
+        steps.extend([ms("PendingTimeout", limit), ms("DeadlockTimeout", limit.max(DEADLOCK_TIMEOUT_MIN))]);
     }
     steps.push(BatchStep::CreateKey { path: PARAMETERS.into() });
     steps.extend(definition.timeout(&["monitor"]).map(|limit| ms(MONITOR_TIMEOUT, limit)));
@@ -46,27 +46,31 @@ pub(super) fn steps_of(type_name: &str, definition: &Definition) -> Vec<BatchSte
     steps.extend(terminate_timeout_ms.map(|ms| set(TERMINATE_TIMEOUT, Value::Dword(ms))));
     steps.extend(definition.thorough_check().map(|check| set(MONITOR_DEPTH, Value::Dword(check.depth))));
     if let Some(action) = definition.reload_action() {
-        let taken = definition.parameters.iter().filter(|parameter| parameter.reloadable);
-        let names = taken.map(|parameter| parameter.name.clone()).collect();
+        let reloadable = definition.parameters.iter().filter(|parameter| parameter.reloadable);
+        let names = reloadable.map(|parameter| parameter.name.clone()).collect();
         steps.extend([set(RELOAD_ACTION, Value::Sz(action.into())), set(RELOADABLE, Value::MultiSz(names))]);
     }
     steps.push(BatchStep::CreateKey { path: AGENT.into() });
     for parameter in definition.parameters.iter().filter(|parameter| is_parameter(&parameter.name)) {
         steps.push(BatchStep::CreateKey { path: join(AGENT, &parameter.name) });
-        steps.extend([text(MEANING, &parameter.meaning), text(DEFAULT, &parameter.default)].into_iter().flatten());
+        steps.extend(
+            [text(PARAMETER_DESCRIPTION, &parameter.description), text(DEFAULT, &parameter.default)]
+                .into_iter()
+                .flatten(),
+        );
         let type_name = match parameter.value_type {
             ValueType::Text => "",
             ValueType::Integer => INTEGER,
             ValueType::Boolean => BOOLEAN,
         };
         steps.extend(text(TYPE, type_name));
-        let switches = [(REQUIRED, parameter.required), (UNIQUE, parameter.unique)];
-        steps.extend(switches.into_iter().filter(|(_, on)| *on).map(|(name, _)| set(name, Value::Dword(1))));
+        let flags = [(REQUIRED, parameter.required), (UNIQUE, parameter.unique)];
+        steps.extend(flags.into_iter().filter(|(_, on)| *on).map(|(name, _)| set(name, Value::Dword(1))));
     }
     steps
 }
 
-pub(super) fn is_described(state: &State, type_name: &str) -> bool {
+pub(super) fn has_agent_metadata(state: &State, type_name: &str) -> bool {
     agent(state, type_name).is_some()
 }
 
@@ -75,12 +79,12 @@ fn agent<'a>(state: &'a State, type_name: &str) -> Option<&'a Key> {
 }
 
 /// By name and by id: the types of resources that do not exist yet.
-type Made = BTreeMap<Folded, String>;
+type PendingResources = BTreeMap<Folded, String>;
 
 /// The resource type that an object is of, or is.
-fn type_of(state: &State, made: &Made, kind: ObjectKind, name: &str) -> Option<String> {
+fn type_of(state: &State, pending: &PendingResources, kind: ObjectKind, name: &str) -> Option<String> {
     Some(match kind {
-        ObjectKind::Resource => match made.get(&fold::fold(name)) {
+        ObjectKind::Resource => match pending.get(&fold::fold(name)) {
             Some(type_name) => type_name.clone(),
             None => {
                 let id = state.resolve_resource(name).ok()?;
@@ -101,7 +105,7 @@ fn text<'a>(key: &'a Key, name: &str) -> &'a str {
 
 /// Adds what the agent says of its parameters to the private properties of a resource or type.
 pub(super) fn add_parameters(state: &State, kind: ObjectKind, name: &str, listed: &mut Vec<wire::PropertyView>) {
-    let Some(type_name) = type_of(state, &Made::new(), kind, name) else { return };
+    let Some(type_name) = type_of(state, &PendingResources::new(), kind, name) else { return };
     let Some(agent) = agent(state, &type_name) else { return };
     let of_type = Object::ResourceType(type_name).parameters_path();
     for parameter in agent.subkeys() {
@@ -120,7 +124,7 @@ pub(super) fn add_parameters(state: &State, kind: ObjectKind, name: &str, listed
         });
         let view = &mut listed[index];
         view.default_value = Some(value_to_wire(&default));
-        view.meaning = text(parameter, MEANING).into();
+        view.meaning = text(parameter, PARAMETER_DESCRIPTION).into();
         let required = if parameter.value(REQUIRED).is_some() { "required" } else { "" };
         let words = [text(parameter, TYPE), required].into_iter().filter(|word| !word.is_empty());
         view.range = words.collect::<Vec<_>>().join(", ");
@@ -128,20 +132,20 @@ pub(super) fn add_parameters(state: &State, kind: ObjectKind, name: &str, listed
 }
 
 /// Refuses a value that the agent cannot take, and gives each parameter the agent's own spelling: a shell knows `pgdata` and no `PGDATA`.
-pub(super) fn check_changes(state: &State, command: &mut Command) -> Result<(), Refusal> {
-    let mut made = Made::new();
-    let Command::Transaction(transaction) = command else { return check_command(state, &made, command) };
+pub(super) fn check_agent_parameters(state: &State, command: &mut Command) -> Result<(), Refusal> {
+    let mut pending = PendingResources::new();
+    let Command::Transaction(transaction) = command else { return check_command(state, &pending, command) };
     for (index, step) in transaction.steps.iter_mut().enumerate() {
         if let Command::Resource(ResourceCommand::Create { id, name, type_name, .. }) = step {
             let names = [fold::fold(name), fold::fold(&id.to_string())];
-            made.extend(names.map(|name| (name, type_name.clone())));
+            pending.extend(names.map(|name| (name, type_name.clone())));
         }
-        check_command(state, &made, step).map_err(|refusal| refusal.of_step(index))?;
+        check_command(state, &pending, step).map_err(|refusal| refusal.of_step(index))?;
     }
     Ok(())
 }
 
-fn check_command(state: &State, made: &Made, command: &mut Command) -> Result<(), Refusal> {
+fn check_command(state: &State, pending: &PendingResources, command: &mut Command) -> Result<(), Refusal> {
     let (kind, object, changes) = match command {
         Command::Resource(ResourceCommand::SetProperties { resource, scope: PropertyScope::Private, changes }) => {
             (ObjectKind::Resource, &*resource, changes)
@@ -153,7 +157,7 @@ fn check_command(state: &State, made: &Made, command: &mut Command) -> Result<()
         }) => (ObjectKind::ResourceType, &*type_name, changes),
         _ => return Ok(()),
     };
-    let Some(type_name) = type_of(state, made, kind, object) else { return Ok(()) };
+    let Some(type_name) = type_of(state, pending, kind, object) else { return Ok(()) };
     let agent = agent(state, &type_name);
     let is_script = resource_types::implementation(&type_name)
         .is_some_and(|known| model::property::find(known.optional, LEFTOVER).is_some());
@@ -180,23 +184,21 @@ fn check_command(state: &State, made: &Made, command: &mut Command) -> Result<()
 fn check_leftover(change: &PropertyChange) -> Result<(), String> {
     match change.value.as_ref().filter(|_| fold::equals(&change.name, LEFTOVER)) {
         None => Ok(()),
-        Some(Value::Sz(word) | Value::ExpandSz(word)) if word.is_empty() || Leftover::from_word(word).is_some() => {
-            Ok(())
-        }
+        Some(Value::Sz(word) | Value::ExpandSz(word)) if word.is_empty() || Leftover::parse(word).is_some() => Ok(()),
         Some(_) => Err(format!("{LEFTOVER} has to be none, service or exclusive")),
     }
 }
 
 fn check_value(parameter: &Key, change: &PropertyChange) -> Result<(), String> {
     let Some(Value::Sz(value) | Value::ExpandSz(value)) = &change.value else { return Ok(()) };
-    let (is_good, what) = match text(parameter, TYPE) {
+    let (is_valid, expected) = match text(parameter, TYPE) {
         INTEGER => (value.trim().parse::<i64>().is_ok(), "a whole number"),
         BOOLEAN => (is_boolean(value), "true or false"),
         _ => return Ok(()),
     };
-    match is_good || value.is_empty() {
+    match is_valid || value.is_empty() {
         true => Ok(()),
-        false => Err(format!("{} has to be {what}, and {:?} is not", change.name, model::name::shorten(value))),
+        false => Err(format!("{} has to be {expected}, and {:?} is not", change.name, model::name::shorten(value))),
     }
 }
 
@@ -212,10 +214,10 @@ mod tests {
     use ocf::Parameter;
 
     fn parameter(name: &str, value_type: ValueType) -> Parameter {
-        let meaning = "what it is".into();
+        let description = "what it is".into();
         Parameter {
             name: name.into(),
-            meaning,
+            description,
             value_type,
             default: String::new(),
             required: true,
@@ -225,10 +227,10 @@ mod tests {
     }
 
     #[test]
-    fn parameters_have_keys_and_the_clusters_own_names_stay_free() {
+    fn parameters_get_keys_except_for_reserved_names() {
         let parameters = vec![parameter("port", ValueType::Integer), parameter("MonitorDepth", ValueType::Text)];
-        let definition = Definition { meaning: "x".into(), parameters, actions: Vec::new() };
-        let steps = steps_of("ocf:mine:keeper", &definition);
+        let definition = AgentMetadata { description: "x".into(), parameters, actions: Vec::new() };
+        let steps = metadata_steps("ocf:mine:keeper", &definition);
         let keys = steps.iter().filter_map(|step| match step {
             BatchStep::CreateKey { path } => Some(path.as_str()),
             _ => None,
@@ -237,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn booleans_are_the_words_of_agents() {
+    fn booleans_use_the_ocf_spellings() {
         assert!(is_boolean("YES") && is_boolean("off") && is_boolean("1"));
         assert!(!is_boolean("maybe") && !is_boolean("2"));
     }

@@ -2,8 +2,8 @@
 //! is asked says what it is, and that is kept with the type (`agent_parameters`).
 
 use super::ClientApi;
-use super::agent_parameters::{check_changes, is_described, steps_of};
-use crate::peers::fresh_request_id;
+use super::agent_parameters::{check_agent_parameters, has_agent_metadata, metadata_steps};
+use crate::peers::new_request_id;
 use api::keys::Object;
 use cluster_state::State;
 use cluster_state::command::{Command, RegistryCommand, ResourceCommand, ResourceTypeCommand};
@@ -11,97 +11,118 @@ use cluster_state::outcome::Reply;
 use model::limit::milliseconds;
 use model::message::capitalized;
 use model::{Refusal, Request, Version, Win32Code, shell_word};
-use ocf::{Definition, Unreadable, check_allowed, read};
+use ocf::{AgentMetadata, MetadataError, check_allowed, read_metadata};
 use resource_types::ocf::AgentName;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-const CHEAP_CHECK: Duration = Duration::from_secs(10);
-const THOROUGH_CHECK: Duration = Duration::from_secs(60);
-const LIST: &str = "quorate resource-type list --agents";
+const DEFAULT_LOOKS_ALIVE_INTERVAL: Duration = Duration::from_secs(10);
+const DEFAULT_IS_ALIVE_INTERVAL: Duration = Duration::from_secs(60);
+const LIST_AGENTS_COMMAND: &str = "quorate resource-type list --agents";
 
 impl ClientApi {
     /// Does what a client asked for. What it needs to know of an agent is learned before.
-    pub(super) async fn execute_learning(&self, request: Request, mut command: Command) -> Result<Reply, Refusal> {
+    pub(super) async fn execute_registering_agents(
+        &self,
+        request: Request,
+        mut command: Command,
+    ) -> Result<Reply, Refusal> {
         if let Some(type_name) = agent_type(&command)
-            && let Some(definition) = self.learn(type_name, &command).await?
+            && let Some(definition) = self.read_agent_metadata(type_name, &command).await?
         {
             let type_name = type_name.to_owned();
             if matches!(command, Command::ResourceType(_)) {
-                let reply = self.router.execute(request, create(&type_name, &definition).into()).await?;
-                return self.describe(fresh(None), &type_name, &definition).await.map(|()| reply);
+                let reply = self.router.execute(request, create_type_command(&type_name, &definition).into()).await?;
+                return self.store_agent_metadata(derived_request(None), &type_name, &definition).await.map(|()| reply);
             }
-            self.make_type(&request, &type_name, &definition).await?;
+            self.register_agent_type(&request, &type_name, &definition).await?;
         }
         if let Command::Transaction(transaction) = &command {
             // A type that the transaction makes itself is described when its first resource is made.
-            let made = transaction.steps.iter().filter(|step| matches!(step, Command::Resource(_)));
-            let used: BTreeMap<&str, &Command> = made.filter_map(|step| Some((agent_type(step)?, step))).collect();
+            let resource_steps = transaction.steps.iter().filter(|step| matches!(step, Command::Resource(_)));
+            let used: BTreeMap<&str, &Command> =
+                resource_steps.filter_map(|step| Some((agent_type(step)?, step))).collect();
             for (type_name, step) in used {
-                if let Some(definition) = self.learn(type_name, step).await? {
-                    self.make_type(&request, type_name, &definition).await?;
+                if let Some(definition) = self.read_agent_metadata(type_name, step).await? {
+                    self.register_agent_type(&request, type_name, &definition).await?;
                 }
             }
         }
-        check_changes(&self.router.latest.get().state, &mut command)?;
+        check_agent_parameters(&self.router.latest.get().state, &mut command)?;
         self.router.execute(request, command.into()).await
     }
 
     /// Has the cluster know an agent before something is done with it.
-    async fn make_type(&self, request: &Request, type_name: &str, definition: &Definition) -> Result<(), Refusal> {
-        let created = self.router.execute(fresh(Some(request)), create(type_name, definition).into()).await;
+    async fn register_agent_type(
+        &self,
+        request: &Request,
+        type_name: &str,
+        definition: &AgentMetadata,
+    ) -> Result<(), Refusal> {
+        let created = self
+            .router
+            .execute(derived_request(Some(request)), create_type_command(type_name, definition).into())
+            .await;
         // Another node may have done it meanwhile, or an earlier try half of it.
         if let Err(refusal) = created.map(drop)
             && refusal.code != Win32Code::ERROR_ALREADY_EXISTS
         {
             return Err(refusal);
         }
-        self.describe(fresh(Some(request)), type_name, definition).await
+        self.store_agent_metadata(derived_request(Some(request)), type_name, definition).await
     }
 
-    async fn describe(&self, request: Request, type_name: &str, definition: &Definition) -> Result<(), Refusal> {
+    async fn store_agent_metadata(
+        &self,
+        request: Request,
+        type_name: &str,
+        definition: &AgentMetadata,
+    ) -> Result<(), Refusal> {
         let root = Object::ResourceType(type_name.into()).path();
-        let command = Command::Registry(RegistryCommand::Batch { root, steps: steps_of(type_name, definition) });
+        let command = Command::Registry(RegistryCommand::Batch { root, steps: metadata_steps(type_name, definition) });
         self.router.execute(request, command.into()).await.map(drop)
     }
 
     /// What the agent says of itself, if the cluster does not know it yet.
-    async fn learn(&self, type_name: &str, command: &Command) -> Result<Option<Definition>, Refusal> {
+    async fn read_agent_metadata(&self, type_name: &str, command: &Command) -> Result<Option<AgentMetadata>, Refusal> {
         let published = self.router.read().await?;
         let state = &published.state;
         let exists = state.resolve_type(type_name).is_ok();
         // A request that names a type and its implementation itself needs no agent, as always.
-        let may_lack = exists || matches!(command, Command::ResourceType(_));
+        let is_optional = exists || matches!(command, Command::ResourceType(_));
         if state.version() < Version::SECOND {
-            return if may_lack { Ok(None) } else { Err(needs_level(state, type_name)) };
+            return if is_optional { Ok(None) } else { Err(level_too_low(state, type_name)) };
         }
-        if is_described(state, type_name) {
+        if has_agent_metadata(state, type_name) {
             return Ok(None);
         }
         let agent = match AgentName::parse(type_name) {
             Ok(agent) => agent,
-            Err(_) if may_lack => return Ok(None),
-            Err(why) => return Err(unknown(why)),
+            Err(_) if is_optional => return Ok(None),
+            Err(why) => return Err(type_not_found(why)),
         };
-        let asked = agent.clone();
-        let answer = tokio::task::spawn_blocking(move || read(&asked)).await;
-        let definition = match answer.unwrap_or_else(|error| Err(Unreadable::Broken(error.to_string()))) {
+        let agent_name = agent.clone();
+        let result = tokio::task::spawn_blocking(move || read_metadata(&agent_name)).await;
+        let definition = match result.unwrap_or_else(|error| Err(MetadataError::Invalid(error.to_string()))) {
             Ok(definition) => definition,
-            Err(Unreadable::NotInstalled) if may_lack => return Ok(None),
-            Err(Unreadable::NotInstalled) => {
+            Err(MetadataError::NotInstalled) if is_optional => return Ok(None),
+            Err(MetadataError::NotInstalled) => {
                 let path = agent.path();
-                return Err(unknown(format!(
+                return Err(type_not_found(format!(
                     "There is no agent {agent} on {}: {} is missing",
                     self.settings.node_name,
                     path.display()
                 )));
             }
-            Err(Unreadable::Broken(why)) => {
-                return Err(Refusal::new(Win32Code::ERROR_INVALID_DATA, capitalized(&why)).next(LIST));
+            Err(MetadataError::Invalid(why)) => {
+                return Err(Refusal::new(Win32Code::ERROR_INVALID_DATA, capitalized(&why)).next(LIST_AGENTS_COMMAND));
             }
         };
         check_allowed(&agent, &definition).map_err(|refused| {
-            let next = refused.instead.and_then(|instead| with_type(command, instead)).unwrap_or_else(|| LIST.into());
+            let next = refused
+                .replacement
+                .and_then(|instead| suggest_built_in_type(command, instead))
+                .unwrap_or_else(|| LIST_AGENTS_COMMAND.into());
             Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, refused.why).next(next)
         })?;
         Ok(Some(definition))
@@ -115,37 +136,37 @@ fn agent_type(command: &Command) -> Option<&str> {
         Command::ResourceType(ResourceTypeCommand::Create { name, .. }) => name,
         _ => return None,
     };
-    AgentName::is_one(type_name).then_some(type_name)
+    AgentName::is_agent_type(type_name).then_some(type_name)
 }
 
-fn create(type_name: &str, definition: &Definition) -> Command {
-    let thorough = definition.thorough_check().and_then(|check| check.interval).unwrap_or(THOROUGH_CHECK);
+fn create_type_command(type_name: &str, definition: &AgentMetadata) -> Command {
+    let thorough = definition.thorough_check().and_then(|check| check.interval).unwrap_or(DEFAULT_IS_ALIVE_INTERVAL);
     Command::ResourceType(ResourceTypeCommand::Create {
         name: type_name.into(),
         display_name: String::new(),
         dll_name: type_name.into(),
-        looks_alive_ms: milliseconds(definition.cheap_interval().unwrap_or(CHEAP_CHECK)),
+        looks_alive_ms: milliseconds(definition.basic_check_interval().unwrap_or(DEFAULT_LOOKS_ALIVE_INTERVAL)),
         is_alive_ms: milliseconds(thorough),
     })
 }
 
 /// A request of its own, in the requester's name.
-fn fresh(of: Option<&Request>) -> Request {
-    let id = fresh_request_id();
-    match of {
+fn derived_request(parent: Option<&Request>) -> Request {
+    let id = new_request_id();
+    match parent {
         Some(request) => Request { id, ..request.clone() },
         None => id.into(),
     }
 }
 
 /// The same command with a type of the cluster's own.
-fn with_type(command: &Command, type_name: &str) -> Option<String> {
+fn suggest_built_in_type(command: &Command, type_name: &str) -> Option<String> {
     let Command::Resource(ResourceCommand::Create { group, name, .. }) = command else { return None };
     let [name, group, type_name] = [name, group, type_name].map(shell_word);
     Some(format!("quorate resource create {name} --group {group} --type {type_name}"))
 }
 
-fn needs_level(state: &State, type_name: &str) -> Refusal {
+fn level_too_low(state: &State, type_name: &str) -> Refusal {
     let message = format!(
         "There is no resource type {type_name:?}: agents are resource types from functional level 2 on, and the cluster runs at {}",
         state.version()
@@ -153,6 +174,6 @@ fn needs_level(state: &State, type_name: &str) -> Refusal {
     Refusal::new(Win32Code::ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, message).next("quorate cluster upgrade --check")
 }
 
-fn unknown(why: String) -> Refusal {
-    Refusal::new(Win32Code::ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, why).next(LIST)
+fn type_not_found(why: String) -> Refusal {
+    Refusal::new(Win32Code::ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, why).next(LIST_AGENTS_COMMAND)
 }

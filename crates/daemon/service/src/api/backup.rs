@@ -1,7 +1,7 @@
 //! The configuration of one moment, as the bytes of a file.
 
 use super::Streaming;
-use crate::published::Published;
+use crate::runtime::published_state::PublishedState;
 use proto::backup::{Backup, encode_backup};
 use proto::client::BackupChunk;
 use std::sync::Arc;
@@ -10,11 +10,11 @@ use tokio_stream::wrappers::ReceiverStream;
 
 const CHUNK_BYTES: usize = 1 << 20;
 /// Chunks that wait for a slow reader.
-const CHUNKS: usize = 4;
+const CHUNKS_BUFFERED: usize = 4;
 
 /// Encoded on a thread of its own: a large database takes a while.
-pub fn stream(published: Arc<Published>) -> Streaming<BackupChunk> {
-    let (sender, receiver) = mpsc::channel(CHUNKS);
+pub fn stream(published: Arc<PublishedState>) -> Streaming<BackupChunk> {
+    let (sender, receiver) = mpsc::channel(CHUNKS_BUFFERED);
     tokio::task::spawn_blocking(move || {
         let state = &published.state;
         let cluster = &state.config().cluster;

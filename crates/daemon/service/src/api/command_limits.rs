@@ -69,7 +69,7 @@ mod tests {
     use cluster_state::command::{PropertyScope, Transaction};
 
     #[test]
-    fn values_that_no_key_can_hold_are_found_wherever_they_stand() {
+    fn oversized_values_are_rejected_in_any_command() {
         let value = |bytes: usize| Value::Binary(vec![0; bytes].into());
         let commands = |bytes: usize| {
             let step = BatchStep::ValueEquals { name: "v".into(), value: value(bytes) };
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn a_transaction_is_as_limited_as_its_steps() {
+    fn transaction_limits_step_count_and_values() {
         let create = |number: usize| {
             let command = GroupCommand::Rename { group: number.to_string(), name: "x".into() };
             Command::Group(command)
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn a_batch_that_would_hold_up_the_nodes_is_refused_in_words() {
+    fn oversized_batch_is_rejected() {
         let batch = |length| {
             let steps = vec![BatchStep::DeleteValue { name: "v".into() }; length];
             check(&Command::Registry(RegistryCommand::Batch { root: String::new(), steps }))

@@ -1,8 +1,8 @@
 //! The disks that the nodes see, and what uses them.
 
 use super::{Router, views};
-use ::disk::blocks::witness_of;
-use ::disk::{Key, Order, Seen};
+use block_device::witness_blocks::witness_obstacle;
+use block_device::{DiskOperation, Key, ScannedDisk};
 use cluster_state::State;
 use model::{Epoch, NodeId, fold};
 use proto::client::{Disk, DiskPath, DisksReply, FileSystem, MissingNode};
@@ -16,13 +16,13 @@ use tokio::time::timeout;
 use tonic::Code;
 
 /// For the process that asks the disks of this node: it leaves out those that do not answer it.
-const OWN_PATIENCE: Duration = Duration::from_secs(6);
+const LOCAL_TIMEOUT: Duration = Duration::from_secs(6);
 /// For another node, which waits for its own.
-const PATIENCE: Duration = Duration::from_secs(8);
+const PEER_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Of this node alone.
-pub async fn of_this_node(node: String) -> DisksReply {
-    match timeout(OWN_PATIENCE, spawn_blocking(look)).await {
+pub async fn list_local(node: String) -> DisksReply {
+    match timeout(LOCAL_TIMEOUT, spawn_blocking(scan_disks)).await {
         Ok(Ok(Ok(seen))) => {
             let disks = seen.into_iter().map(|seen| to_wire(&node, seen)).collect();
             DisksReply { disks, missing: Vec::new() }
@@ -33,23 +33,23 @@ pub async fn of_this_node(node: String) -> DisksReply {
 }
 
 /// One line is the whole answer. The process itself may end later: it waits for the disks that hang.
-fn look() -> Result<Vec<Seen>> {
-    let mut command = ::resource_host::disk_command(&Order::List)?;
+fn scan_disks() -> Result<Vec<ScannedDisk>> {
+    let mut command = ::resource_host::disk_command(&DiskOperation::List)?;
     let mut child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
     let mut line = String::new();
     let read = BufReader::new(child.stdout.take().expect("output was asked to be a pipe")).read_line(&mut line);
     thread::spawn(move || drop(child.wait()));
     read?;
-    Seen::read_all(&line).map_err(Error::other)
+    ScannedDisk::parse_list(&line).map_err(Error::other)
 }
 
 fn missing(node: String, why: &str) -> DisksReply {
     DisksReply { disks: Vec::new(), missing: vec![MissingNode { node, reason: why.into() }] }
 }
 
-fn to_wire(node: &str, seen: Seen) -> Disk {
-    let file_system = |found: ::disk::FileSystem| {
-        let ::disk::FileSystem { partition, kind, label, uuid } = found;
+fn to_wire(node: &str, seen: ScannedDisk) -> Disk {
+    let file_system = |found: block_device::FileSystem| {
+        let block_device::FileSystem { partition, kind, label, uuid } = found;
         FileSystem { partition, kind, label, uuid }
     };
     let obstacle = seen.obstacle.unwrap_or_default();
@@ -66,17 +66,17 @@ fn to_wire(node: &str, seen: Seen) -> Disk {
 }
 
 /// Of all nodes, each disk once.
-pub async fn of_all_nodes(router: &Router, me: NodeId) -> DisksReply {
+pub async fn list_all(router: &Router, me: NodeId) -> DisksReply {
     let published = router.latest.get();
     let state = &published.state;
-    let mut questions = Vec::new();
+    let mut tasks = Vec::new();
     for node in state.config().nodes.keys().copied() {
         let (name, forwarder) = (views::node_name(state, node), router.forwarder.clone());
-        questions.push(tokio::spawn(async move {
+        tasks.push(tokio::spawn(async move {
             if node == me {
-                return of_this_node(name).await;
+                return list_local(name).await;
             }
-            match timeout(PATIENCE, forwarder.disks(node)).await {
+            match timeout(PEER_TIMEOUT, forwarder.disks(node)).await {
                 Ok(Ok(reply)) => reply,
                 Ok(Err(status)) if status.code() == Code::Unimplemented => missing(name, "its program is older"),
                 Ok(Err(status)) => missing(name, status.message()),
@@ -85,12 +85,12 @@ pub async fn of_all_nodes(router: &Router, me: NodeId) -> DisksReply {
         }));
     }
     let mut all = DisksReply::default();
-    for question in questions {
-        if let Ok(reply) = question.await {
+    for task in tasks {
+        if let Ok(reply) = task.await {
             merge(&mut all, reply);
         }
     }
-    all.disks.iter_mut().for_each(|disk| explain(state, disk));
+    all.disks.iter_mut().for_each(|disk| annotate(state, disk));
     all
 }
 
@@ -113,26 +113,26 @@ fn merge(all: &mut DisksReply, reply: DisksReply) {
 }
 
 /// Whether a resource of this cluster has registered it.
-fn is_own(state: &State, key: Key) -> bool {
+fn is_own_key(state: &State, key: Key) -> bool {
     let of = |resource| Key::new(NodeId(0), Epoch(0), resource);
-    state.config().resources.keys().any(|resource| key.is_of_same_resource(of(*resource)))
+    state.config().resources.keys().any(|resource| key.has_same_resource(of(*resource)))
 }
 
 /// Says who has reserved it, and which resource has it.
-fn explain(state: &State, disk: &mut Disk) {
+fn annotate(state: &State, disk: &mut Disk) {
     let holder = Some(Key(disk.holder)).filter(|key| key.0 != 0);
     disk.reserved_by = holder.map_or_else(String::new, |key| match key.node() {
-        Some(node) if is_own(state, key) => views::node_name(state, node),
+        Some(node) if is_own_key(state, key) => views::node_name(state, node),
         _ => format!("another cluster or program ({key})"),
     });
     // That of this cluster keeps only others from it.
-    let own_witness = state.config().cluster.cluster_group.map(|group| witness_of(&group.to_string()));
+    let own_witness = state.config().cluster.cluster_group.map(|group| witness_obstacle(&group.to_string()));
     let is_no_obstacle = |path: &&mut DiskPath| own_witness.as_ref() == Some(&path.obstacle);
     disk.paths.iter_mut().filter(is_no_obstacle).for_each(|path| path.obstacle.clear());
-    let is_its =
+    let uses_disk =
         |id| state.private_sz(id, DISK_ID).is_some_and(|of| !disk.id.is_empty() && fold::equals(of.trim(), &disk.id));
     let mut of_type = state.config().resources.values().filter(|resource| resource.type_name == PHYSICAL_DISK);
-    let Some(resource) = of_type.find(|resource| is_its(resource.id)) else { return };
+    let Some(resource) = of_type.find(|resource| uses_disk(resource.id)) else { return };
     disk.resource.clone_from(&resource.name);
     let owner = state.group_runtime(resource.group).map(|group| views::node_name(state, group.owner));
     // What the cluster does with it there is no obstacle.
@@ -144,7 +144,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_disk_that_several_nodes_see_is_one() {
+    fn merge_combines_a_disk_seen_by_several_nodes() {
         let seen = |node: &str, id: &str, device: &str, takes_reservations| {
             let path = DiskPath { node: node.into(), device: device.into(), obstacle: String::new() };
             let disk = Disk { id: id.into(), paths: vec![path], takes_reservations, ..Disk::default() };

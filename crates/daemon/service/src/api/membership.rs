@@ -1,7 +1,7 @@
 //! Nodes that are added and evicted.
 
-use super::{ClientApi, not_understood, read_request_id};
-use crate::peers::fresh_request_id;
+use super::{ClientApi, decode_request_id, unsupported_request};
+use crate::peers::new_request_id;
 use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::command::{LogCommand, MemberCommand, NewNode, VaultCommand};
@@ -15,40 +15,37 @@ impl ClientApi {
         request: wire::ChangeMembershipRequest,
         requester: Option<Requester>,
     ) -> Result<wire::Membership, Refusal> {
-        let id = read_request_id(&request.request_id)?;
+        let id = decode_request_id(&request.request_id)?;
         let reason = Reason::new(&request.reason);
-        let asked = model::Request { id, asked_ms_ago: request.asked_ms_ago, reason, requester };
-        match request.change.ok_or_else(not_understood)? {
-            Change::Add(add) => self.add_node(asked, add).await,
-            Change::Evict(name) => self.evict_node(asked, name).await,
+        let log_request = model::Request { id, age_ms: request.asked_ms_ago, reason, requester };
+        match request.change.ok_or_else(unsupported_request)? {
+            Change::Add(add) => self.add_node(log_request, add).await,
+            Change::Evict(name) => self.evict_node(log_request, name).await,
         }
     }
 
-    async fn add_node(&self, asked: model::Request, add: wire::AddNode) -> Result<wire::Membership, Refusal> {
+    async fn add_node(&self, request: model::Request, add: wire::AddNode) -> Result<wire::Membership, Refusal> {
         let wire::AddNode { name, address, storage, keys } = add;
         let keys = Some(keys).filter(|keys| !keys.is_empty());
-        let keys = keys.map(|keys| NodeKeys::from_bytes(&keys).ok_or_else(not_understood)).transpose()?;
+        let keys = keys.map(|keys| NodeKeys::from_bytes(&keys).ok_or_else(unsupported_request)).transpose()?;
         let id = self.router.read().await?.state.free_node_id();
         let node = NewNode { id, name: name.clone(), storage, address };
-        self.router.execute(asked, MemberCommand::Add(node).into()).await?;
+        self.router.execute(request, MemberCommand::Add(node).into()).await?;
         let mut after = self.router.read_after_change().await?;
         // Not the number in the command: it may have been an earlier try of this request that counted, with another one.
         let node = after.state.resolve_node(&name)?;
         if let (Some(keys), true) = (keys, after.state.version() >= Version::SECOND) {
             self.router
-                .execute(
-                    fresh_request_id().into(),
-                    LogCommand::Vault(VaultCommand::NodeKeys { node, keys, pass: None }),
-                )
+                .execute(new_request_id().into(), LogCommand::Vault(VaultCommand::NodeKeys { node, keys, pass: None }))
                 .await?;
             after = self.router.read_after_change().await?;
         }
         Ok(membership(&after.state, node))
     }
 
-    async fn evict_node(&self, asked: model::Request, name: String) -> Result<wire::Membership, Refusal> {
+    async fn evict_node(&self, request: model::Request, name: String) -> Result<wire::Membership, Refusal> {
         let before = self.router.read().await?.state.resolve_node(&name);
-        self.router.execute(asked, MemberCommand::Evict { node: name.clone() }.into()).await?;
+        self.router.execute(request, MemberCommand::Evict { node: name.clone() }.into()).await?;
         // It is gone; the nodes that are left are only told beside it.
         let after = self.router.read_after_change().await.unwrap_or_else(|_| self.router.latest.get());
         // Unknown when an earlier try has evicted it.

@@ -2,48 +2,41 @@
 
 mod agent_parameters;
 mod agent_types;
+mod already_member;
 mod backup;
 mod command_limits;
-mod crypt;
 pub mod disks;
-mod explanation;
-mod items;
-mod lists;
-mod member;
+mod encryption;
 mod membership;
 mod name_server;
-mod network_views;
-mod pieces;
-mod placement_views;
 mod plan;
 mod query;
 pub mod resource_control;
 pub mod resource_log;
-mod route;
-mod states;
+mod router;
 mod views;
-mod watching;
+mod watch_stream;
 
-pub use member::Member;
-pub use route::Router;
-pub use states::{LocalStates, will_ask_for_states};
+pub use already_member::AlreadyMember;
+pub use query::states::{LocalStates, is_state_client};
+pub use router::Router;
 pub use views::{group_name, node_name, rfc3339};
 
-use crate::access::{Access, Pass, Who, who_asks};
-use crate::clock::boot_time;
-use crate::foresight::Foresight;
+use crate::access::{Access, GrantedRights, Principal, principal_of};
 use crate::heartbeat::Contacts;
 use crate::host::HostPid;
-use crate::listen::warnings;
-use crate::published::Published;
-use crate::resource_log::ResourceLogs;
+use crate::host::resource_log::ResourceLogs;
+use crate::runtime::notifications::{StepUpdates, WatchUpdate};
+use crate::runtime::published_state::PublishedState;
+use crate::server::warnings;
 use crate::settings::Settings;
-use crate::told::{Step, Told};
-use crate::validate::Recent;
+use crate::system::clock::boot_time;
+use crate::tasks::planner::Planner;
+use crate::validate::ValidationCache;
 use crate::vault::Vault;
 use crate::volumes::{MissingVolumes, Volumes};
 use crate::web::Web;
-use crate::witness::Witnesses;
+use crate::witness::WitnessStores;
 use cluster_state::command::{ClusterCommand, Command};
 use cluster_state::outcome;
 use model::security::access::Rights;
@@ -55,7 +48,7 @@ use tokio::sync::{broadcast, mpsc};
 use tokio_stream::Stream;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status};
-use views::LocalFacts;
+use views::LocalInfo;
 
 #[derive(Clone)]
 pub struct ClientApi {
@@ -63,19 +56,19 @@ pub struct ClientApi {
     pub settings: Arc<Settings>,
     pub incarnation: Incarnation,
     pub contacts: Arc<Contacts>,
-    pub notifications: broadcast::Sender<Step>,
+    pub notifications: broadcast::Sender<StepUpdates>,
     pub host_pid: HostPid,
     pub started: model::BootTime,
     pub hand_overs: u32,
     pub vault: Arc<Vault>,
-    pub witnesses: Witnesses,
+    pub witnesses: WitnessStores,
     pub logs: ResourceLogs,
-    pub validated: Recent,
-    pub foresight: Foresight,
+    pub last_validation: ValidationCache,
+    pub foresight: Planner,
     pub missing_volumes: MissingVolumes,
     pub web: Web,
     /// What is said cannot be read on the way: it goes over the socket of this machine, or in TLS.
-    pub is_private: bool,
+    pub is_secure: bool,
 }
 
 type Reply<T> = Result<Response<T>, Status>;
@@ -85,22 +78,22 @@ type Streaming<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 impl wire::cluster_server::Cluster for ClientApi {
     async fn execute(&self, request: Request<wire::ExecuteRequest>) -> Reply<wire::ExecuteReply> {
         let requester = self.requester(&request).map_err(|refusal| proto::answer::refusal_to_status(&refusal))?;
-        let answer = self.execute_checked(request.into_inner(), requester).await;
-        Ok(Response::new(proto::answer::answer_to_wire(&answer)))
+        let result = self.execute_checked(request.into_inner(), requester).await;
+        Ok(Response::new(proto::answer::answer_to_wire(&result)))
     }
 
     async fn query(&self, request: Request<wire::QueryRequest>) -> Reply<wire::QueryReply> {
         let request = request.into_inner();
         let local = request.consistency == wire::Consistency::Local as i32;
         let for_state = matches!(request.query, Some(wire::query_request::Query::State(_)));
-        let reply = match self.asked_state(&request).await {
+        let reply = match self.state_for_query(&request).await {
             Ok(published) => {
-                if let Some(reply) = self.look_ahead(&published, &request).await {
+                if let Some(reply) = self.answer_plan_query(&published, &request).await {
                     return Ok(Response::new(reply));
                 }
-                let mut reply = query::answer(&published, request.query, &self.local_facts());
+                let mut reply = query::evaluate(&published, request.query, &self.local_info());
                 if local && for_state {
-                    reply.applied_index = self.local_states().promised_index(&published);
+                    reply.applied_index = self.local_states().recent_index(&published);
                 }
                 reply
             }
@@ -116,18 +109,20 @@ impl wire::cluster_server::Cluster for ClientApi {
 
     async fn query_in_pieces(&self, request: Request<wire::QueryRequest>) -> Reply<Self::QueryInPiecesStream> {
         let request = request.into_inner();
-        Ok(Response::new(match self.asked_state(&request).await {
-            Ok(published) => pieces::stream(self.clone(), published, request.query),
-            Err(refusal) => pieces::refusal(&refusal),
+        Ok(Response::new(match self.state_for_query(&request).await {
+            Ok(published) => query::chunks::stream(self.clone(), published, request.query),
+            Err(refusal) => query::chunks::refusal(&refusal),
         }))
     }
 
     type WatchStream = Streaming<wire::Notification>;
 
     async fn watch(&self, request: Request<wire::WatchRequest>) -> Reply<Self::WatchStream> {
-        let wanted = request.into_inner().object_types;
-        Ok(Response::new(watching::stream(self.notifications.subscribe(), move |index, told| match told {
-            Told::Notification(notification) if wanted.is_empty() || wanted.contains(&notification.object_type) => {
+        let object_types = request.into_inner().object_types;
+        Ok(Response::new(watch_stream::stream(self.notifications.subscribe(), move |index, item| match item {
+            WatchUpdate::Notification(notification)
+                if object_types.is_empty() || object_types.contains(&notification.object_type) =>
+            {
                 Some(proto::answer::notification_to_wire(notification, index))
             }
             _ => None,
@@ -142,8 +137,8 @@ impl wire::cluster_server::Cluster for ClientApi {
         // What was committed before the question is in this state, also when this node applies it only later.
         let since =
             self.router.read().await.map_err(|refusal| proto::answer::refusal_to_status(&refusal))?.state.index();
-        Ok(Response::new(watching::stream(notified, move |index, told| match told {
-            Told::Batch(batch) if index > since => proto::answer::batch_to_wire(&batch.below(&path), index),
+        Ok(Response::new(watch_stream::stream(notified, move |index, item| match item {
+            WatchUpdate::Batch(batch) if index > since => proto::answer::batch_to_wire(&batch.below(&path), index),
             _ => None,
         })))
     }
@@ -160,11 +155,11 @@ impl wire::cluster_server::Cluster for ClientApi {
     async fn watch_events(&self, request: Request<wire::WatchEventsRequest>) -> Reply<Self::WatchEventsStream> {
         let mut after = request.into_inner().after_sequence;
         let mut latest = self.router.latest.clone();
-        let (sender, receiver) = mpsc::channel(watching::BACKLOG);
+        let (sender, receiver) = mpsc::channel(watch_stream::BACKLOG);
         tokio::spawn(async move {
             loop {
                 let published = latest.get();
-                for event in published.state.events_after(after, watching::BACKLOG) {
+                for event in published.state.events_after(after, watch_stream::BACKLOG) {
                     after = event.sequence;
                     if sender.send(Ok(views::event(&published.state, &event))).await.is_err() {
                         return;
@@ -183,71 +178,72 @@ impl wire::cluster_server::Cluster for ClientApi {
     }
 
     async fn encrypt(&self, request: Request<wire::CryptRequest>) -> Reply<wire::CryptReply> {
-        Ok(Response::new(crypt::reply(self.crypt(request.into_inner(), crypt::Direction::Encrypt).await)))
+        Ok(Response::new(encryption::reply(self.crypt(request.into_inner(), encryption::Direction::Encrypt).await)))
     }
 
     async fn decrypt(&self, request: Request<wire::CryptRequest>) -> Reply<wire::CryptReply> {
-        Ok(Response::new(crypt::reply(self.crypt(request.into_inner(), crypt::Direction::Decrypt).await)))
+        Ok(Response::new(encryption::reply(self.crypt(request.into_inner(), encryption::Direction::Decrypt).await)))
     }
 
     async fn rotate_key(&self, _: Request<wire::RotateKeyRequest>) -> Reply<wire::RotateKeyReply> {
-        Ok(Response::new(crypt::rotated(self.rotate().await)))
+        Ok(Response::new(encryption::rotate_key_reply(self.rotate().await)))
     }
 
     async fn validate(&self, request: Request<wire::ValidateRequest>) -> Reply<wire::ValidateReply> {
-        let asked = request.into_inner();
-        let found = if asked.recent { self.validate_recently().await } else { ClientApi::validate(self, asked).await };
-        Ok(Response::new(found))
+        let options = request.into_inner();
+        let reply =
+            if options.recent { self.validate_cached().await } else { ClientApi::validate(self, options).await };
+        Ok(Response::new(reply))
     }
 
     type ResourceLogStream = Streaming<wire::ResourceLogLine>;
 
     async fn resource_log(&self, request: Request<wire::ResourceLogRequest>) -> Reply<Self::ResourceLogStream> {
-        let lines = resource_log::of_all_nodes(&self.router, &self.logs, self.me(), request.into_inner());
+        let lines = resource_log::stream_all(&self.router, &self.logs, self.me(), request.into_inner());
         lines.map(Response::new).map_err(|refusal| proto::answer::refusal_to_status(&refusal))
     }
 
     async fn disks(&self, _: Request<wire::DisksRequest>) -> Reply<wire::DisksReply> {
-        Ok(Response::new(disks::of_all_nodes(&self.router, self.me()).await))
+        Ok(Response::new(disks::list_all(&self.router, self.me()).await))
     }
 
     async fn volumes(&self, _: Request<wire::VolumesRequest>) -> Reply<wire::VolumesReply> {
-        Ok(Response::new(Volumes::new(self.clone()).of_all_nodes().await))
+        Ok(Response::new(Volumes::new(self.clone()).cluster_status().await))
     }
 
     async fn control_resource(
         &self,
         request: Request<wire::ControlResourceRequest>,
     ) -> Reply<wire::ControlResourceReply> {
-        let reply = resource_control::ask(&self.router, self.me(), request.into_inner()).await;
+        let reply = resource_control::dispatch(&self.router, self.me(), request.into_inner()).await;
         reply.map(Response::new).map_err(|refusal| proto::answer::refusal_to_status(&refusal))
     }
 
     async fn status(&self, request: Request<wire::StatusRequest>) -> Reply<wire::LocalStatus> {
-        let rights = request.extensions().get::<Pass>().map_or(Rights::NONE, |pass| pass.0);
+        let rights = request.extensions().get::<GrantedRights>().map_or(Rights::NONE, |granted| granted.0);
         Ok(Response::new(self.local_status(rights)))
     }
 
     async fn transfer_leader(&self, request: Request<wire::TransferLeaderRequest>) -> Reply<wire::ExecuteReply> {
-        let answer = self.router.transfer_leadership(&request.into_inner().node).await;
-        Ok(Response::new(proto::answer::answer_to_wire(&answer)))
+        let result = self.router.transfer_leadership(&request.into_inner().node).await;
+        Ok(Response::new(proto::answer::answer_to_wire(&result)))
     }
 
     async fn hand_over(&self, _: Request<wire::HandOverRequest>) -> Reply<wire::ExecuteReply> {
-        let (asked, answer) = tokio::sync::oneshot::channel();
-        self.router.events.send(crate::event::Event::HandOver(asked));
+        let (reply_sender, result) = tokio::sync::oneshot::channel();
+        self.router.events.send(crate::runtime::event::Event::HandOver(reply_sender));
         // Where it succeeds this program ends while the question is open.
-        let answer = answer.await.unwrap_or_else(|_| Err(route::shutting_down()));
-        Ok(Response::new(proto::answer::answer_to_wire(&answer.map(|()| outcome::Reply::Done))))
+        let result = result.await.unwrap_or_else(|_| Err(router::shutting_down()));
+        Ok(Response::new(proto::answer::answer_to_wire(&result.map(|()| outcome::Reply::Done))))
     }
 
     async fn try_name_server(&self, request: Request<wire::TryNameServerRequest>) -> Reply<wire::TryNameServerReply> {
-        let refusal = self.try_names(request.into_inner()).await.err();
+        let refusal = self.test_name_server(request.into_inner()).await.err();
         Ok(Response::new(wire::TryNameServerReply { refusal: refusal.as_ref().map(Into::into) }))
     }
 
     async fn open_page(&self, request: Request<wire::OpenPageRequest>) -> Reply<wire::OpenPageReply> {
-        let opened = self.web.open(&who_asks(request.extensions()));
+        let opened = self.web.login_url(&principal_of(request.extensions()));
         Ok(Response::new(match opened {
             Ok(url) => wire::OpenPageReply { url, refusal: None },
             Err(refusal) => wire::OpenPageReply { url: String::new(), refusal: Some((&refusal).into()) },
@@ -275,18 +271,18 @@ impl ClientApi {
         requester: Option<Requester>,
     ) -> Result<outcome::Reply, Refusal> {
         let only_at_event = request.only_at_event;
-        let (request, command) = read_execute(request, requester)?;
+        let (request, command) = decode_execute(request, requester)?;
         if let Command::Cluster(ClusterCommand::SetWitness { resource }) = &command {
             self.try_witness(resource).await?;
         }
         match only_at_event {
-            None => self.execute_learning(request, command).await,
+            None => self.execute_registering_agents(request, command).await,
             Some(event) => self.execute_planned(request, event, command).await,
         }
     }
 
     /// `consistency` is the raw number of the field.
-    async fn published(&self, consistency: i32) -> Result<Arc<Published>, Refusal> {
+    async fn published(&self, consistency: i32) -> Result<Arc<PublishedState>, Refusal> {
         match consistency == wire::Consistency::Local as i32 {
             true => Ok(self.router.latest.get()),
             false => self.router.read().await,
@@ -295,14 +291,14 @@ impl ClientApi {
 
     /// Who asks for a change. The rights are checked again, because a caller can hold back the body of a call that the guard has let in.
     fn requester<T>(&self, request: &Request<T>) -> Result<Option<Requester>, Refusal> {
-        let who = who_asks(request.extensions());
-        Access::new(self.router.clone()).check(&who, Rights::CHANGE)?;
-        let machine = match (&who, request.remote_addr()) {
-            (Who::Network, Some(address)) => address.ip().to_string(),
-            (Who::Remote { from: Some(from), .. }, _) => from.to_string(),
+        let principal = principal_of(request.extensions());
+        Access::new(self.router.clone()).check(&principal, Rights::CHANGE)?;
+        let machine = match (&principal, request.remote_addr()) {
+            (Principal::Network, Some(address)) => address.ip().to_string(),
+            (Principal::Remote { from: Some(from), .. }, _) => from.to_string(),
             _ => self.settings.node_name.clone(),
         };
-        Ok(Requester::from_parts(who.account(), machine))
+        Ok(Requester::from_parts(principal.account(), machine))
     }
 
     pub fn me(&self) -> NodeId {
@@ -310,13 +306,13 @@ impl ClientApi {
     }
 
     /// This node leads, and a majority answers it: a leader that is cut off may not know yet that there is another.
-    pub fn leads_for_certain(&self, published: &Published) -> bool {
+    pub fn is_confirmed_leader(&self, published: &PublishedState) -> bool {
         let confirmed = self.contacts.quorum_confirmed().plus_ms(published.state.members().lease_ms) > boot_time();
         confirmed && published.is_led_by(self.me())
     }
 
-    fn local_facts(&self) -> LocalFacts<'_> {
-        LocalFacts { me: self.me(), lease_remaining_ms: self.lease_remaining_ms(), last_contact_ms: self }
+    fn local_info(&self) -> LocalInfo<'_> {
+        LocalInfo { me: self.me(), lease_remaining_ms: self.lease_remaining_ms(), last_contact_ms: self }
     }
 
     pub fn local_states(&self) -> LocalStates {
@@ -324,8 +320,8 @@ impl ClientApi {
     }
 
     fn lease_remaining_ms(&self) -> Option<u64> {
-        let left = self.contacts.lease_until().since_ns(boot_time()) / 1_000_000;
-        (left > 0).then_some(left)
+        let remaining = self.contacts.lease_until().since_ns(boot_time()) / 1_000_000;
+        (remaining > 0).then_some(remaining)
     }
 
     fn local_status(&self, rights: Rights) -> wire::LocalStatus {
@@ -335,7 +331,7 @@ impl ClientApi {
         let leader = log.leader.map(|leader| views::node_name(state, leader.node));
         let mut listen_addresses = vec![settings.socket.display().to_string(), settings.peer_listen.to_string()];
         listen_addresses.extend(settings.client_listen.map(|address| address.to_string()));
-        listen_addresses.extend(crate::web::served_at().map(|address| format!("http://{address}/metrics")));
+        listen_addresses.extend(crate::web::listen_address().map(|address| format!("http://{address}/metrics")));
         wire::LocalStatus {
             node_id: settings.node_id,
             node_name: settings.node_name.clone(),
@@ -379,23 +375,23 @@ impl ClientApi {
 
 impl views::LastContact for ClientApi {
     fn last_contact_ms(&self, node: NodeId) -> Option<u64> {
-        Some(boot_time().since_ns(self.contacts.last_heard(node)?) / 1_000_000)
+        Some(boot_time().since_ns(self.contacts.last_seen(node)?) / 1_000_000)
     }
 }
 
-fn read_execute(
+fn decode_execute(
     request: wire::ExecuteRequest,
     requester: Option<Requester>,
 ) -> Result<(model::Request, Command), Refusal> {
-    let id = read_request_id(&request.request_id)?;
+    let id = decode_request_id(&request.request_id)?;
     let reason = Reason::new(&request.reason);
-    let asked = model::Request { id, asked_ms_ago: request.asked_ms_ago, reason, requester };
-    Ok((asked, read_command(request.command)?))
+    let log_request = model::Request { id, age_ms: request.asked_ms_ago, reason, requester };
+    Ok((log_request, decode_command(request.command)?))
 }
 
 /// A command that a client may give.
-fn read_command(command: Option<proto::log::Command>) -> Result<Command, Refusal> {
-    let command = command.ok_or_else(not_understood)?;
+fn decode_command(command: Option<proto::log::Command>) -> Result<Command, Refusal> {
+    let command = command.ok_or_else(unsupported_request)?;
     let command = proto::command_from_wire(command).map_err(|error| match error {
         DecodeError::NotOfClients => {
             let message = "This command is said by nodes about themselves, not by clients";
@@ -407,11 +403,11 @@ fn read_command(command: Option<proto::log::Command>) -> Result<Command, Refusal
     Ok(command)
 }
 
-fn read_request_id(bytes: &[u8]) -> Result<RequestId, Refusal> {
+fn decode_request_id(bytes: &[u8]) -> Result<RequestId, Refusal> {
     proto::command::request_id_from_wire(bytes)
         .map_err(|_| Refusal::new(Win32Code::ERROR_INVALID_DATA, "The request id is not 16 bytes long"))
 }
 
-fn not_understood() -> Refusal {
+fn unsupported_request() -> Refusal {
     Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, "The request is not one that this version understands")
 }

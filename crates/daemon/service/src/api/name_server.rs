@@ -1,21 +1,21 @@
 //! A test of a name server, from this machine.
 
 use super::ClientApi;
-use crate::names::server;
+use crate::names::dns_server;
 use dns::{DnsError, Key, NameServer, Zone};
 use model::{Refusal, Win32Code};
 use proto::client::TryNameServerRequest;
 
 impl ClientApi {
     /// Without an address: the one that the cluster has set.
-    pub(super) async fn try_names(&self, asked: TryNameServerRequest) -> Result<(), Refusal> {
-        self.check_private()?;
-        let is_test = !asked.without_test;
-        let server = match asked.address.is_empty() && asked.zone.is_empty() {
-            true => self.known_server().await?,
-            false => read(asked),
+    pub(super) async fn test_name_server(&self, request: TryNameServerRequest) -> Result<(), Refusal> {
+        self.require_secure_connection()?;
+        let is_test = !request.without_test;
+        let server = match request.address.is_empty() && request.zone.is_empty() {
+            true => self.configured_name_server().await?,
+            false => server_from_request(request),
         };
-        let zone = Zone::of(&server).map_err(refusal)?;
+        let zone = Zone::new(&server).map_err(refusal)?;
         if !is_test {
             return Ok(());
         }
@@ -24,9 +24,9 @@ impl ClientApi {
         zone.try_update(&label).await.map_err(refusal)
     }
 
-    async fn known_server(&self) -> Result<NameServer, Refusal> {
+    async fn configured_name_server(&self) -> Result<NameServer, Refusal> {
         let next = "quorate network dns set --help";
-        match server::of_cluster(&self.vault, &self.router.read().await?.state) {
+        match dns_server::configured(&self.vault, &self.router.read().await?.state) {
             Ok(Some(server)) => Ok(server),
             Ok(None) => Err(Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, "The cluster has no name server").next(next)),
             Err(why) => {
@@ -37,9 +37,9 @@ impl ClientApi {
     }
 }
 
-fn read(asked: TryNameServerRequest) -> NameServer {
-    let key = Key { name: asked.key_name, algorithm: asked.key_algorithm, secret: asked.key_secret.to_vec() };
-    NameServer { address: asked.address, zone: asked.zone, key: Some(key).filter(|key| !key.name.is_empty()) }
+fn server_from_request(request: TryNameServerRequest) -> NameServer {
+    let key = Key { name: request.key_name, algorithm: request.key_algorithm, secret: request.key_secret.to_vec() };
+    NameServer { address: request.address, zone: request.zone, key: Some(key).filter(|key| !key.name.is_empty()) }
 }
 
 fn refusal(error: DnsError) -> Refusal {

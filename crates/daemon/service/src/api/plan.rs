@@ -1,14 +1,14 @@
 //! What would happen if, for those who ask before they do it, and what is done only as it was planned.
 
-use super::agent_parameters::check_changes;
-use super::{ClientApi, not_understood, query, read_command, views};
-use crate::clock::wall_time;
-use crate::foresight::noticed_ms;
-use crate::published::Published;
+use super::agent_parameters::check_agent_parameters;
+use super::{ClientApi, decode_command, query, unsupported_request, views};
+use crate::runtime::published_state::PublishedState;
+use crate::system::clock::wall_time;
+use crate::tasks::planner::failure_detection_ms;
 use cluster_state::State;
 use cluster_state::command::{Command, LogCommand};
-use cluster_state::foresight::{Foresight, GroupChange, Loss, ResourceChange, Step};
 use cluster_state::outcome::Reply;
+use cluster_state::plan::{DryRun, GroupChange, NodeLoss, PlanStep, ResourceChange};
 use model::{GroupState, NodeId, Refusal, Request, ResourceState};
 use proto::client as wire;
 use std::collections::BTreeSet;
@@ -19,26 +19,26 @@ use wire::supposition::Supposed;
 
 impl ClientApi {
     /// What a query is answered from: the present state, or what would become of it.
-    pub(super) async fn asked_state(&self, request: &wire::QueryRequest) -> Result<Arc<Published>, Refusal> {
+    pub(super) async fn state_for_query(&self, request: &wire::QueryRequest) -> Result<Arc<PublishedState>, Refusal> {
         let published = self.published(request.consistency).await?;
         if request.supposed.is_empty() || is_plan(request) {
             return Ok(published);
         }
-        let state = self.foresee(&published, request.supposed.clone()).await?.state;
-        Ok(Arc::new(Published { state, ..(*published).clone() }))
+        let state = self.dry_run(&published, request.supposed.clone()).await?.state;
+        Ok(Arc::new(PublishedState { state, ..(*published).clone() }))
     }
 
     /// An answer that takes more than a look at the state; `None` for every other query.
-    pub(super) async fn look_ahead(
+    pub(super) async fn answer_plan_query(
         &self,
-        published: &Published,
+        published: &PublishedState,
         request: &wire::QueryRequest,
     ) -> Option<wire::QueryReply> {
         let found = match request.query {
             Some(Query::Plan(_)) => self.plan(published, request.supposed.clone()).await.map(Found::Plan),
             Some(Query::Losses(_)) => {
                 let losses = self.foresight.losses(&published.state).await;
-                let view = |loss: &Loss| loss_view(published, loss);
+                let view = |loss: &NodeLoss| loss_view(published, loss);
                 Ok(Found::Losses(wire::LossViews { losses: losses.iter().map(view).collect() }))
             }
             _ => return None,
@@ -47,24 +47,29 @@ impl ClientApi {
         Some(wire::QueryReply { result: Some(result), applied_index: published.state.index(), more: false })
     }
 
-    async fn plan(&self, published: &Published, supposed: Vec<wire::Supposition>) -> Result<wire::PlanView, Refusal> {
-        let lost = lost_by(published, &supposed)?;
-        let ahead = self.foresee(published, supposed).await?;
-        let mut view = plan_view(&published.state, &ahead);
+    async fn plan(
+        &self,
+        published: &PublishedState,
+        supposed: Vec<wire::Supposition>,
+    ) -> Result<wire::PlanView, Refusal> {
+        let lost = lost_nodes(published, &supposed)?;
+        let plan = self.dry_run(published, supposed).await?;
+        let mut view = plan_view(&published.state, &plan);
         if !query::has_quorum_without(published, &lost) {
             view.quorum_lost = true;
             view.groups =
-                published.state.everything_stops().iter().map(|group| group_view(&ahead.state, group)).collect();
+                published.state.quorum_loss_changes().iter().map(|group| group_view(&plan.state, group)).collect();
         }
         Ok(view)
     }
 
-    async fn foresee(&self, published: &Published, supposed: Vec<wire::Supposition>) -> Result<Foresight, Refusal> {
+    async fn dry_run(&self, published: &PublishedState, supposed: Vec<wire::Supposition>) -> Result<DryRun, Refusal> {
         let state = published.state.clone();
-        let steps: Result<Vec<Step>, Refusal> = supposed.into_iter().map(|step| read_step(&state, step)).collect();
+        let steps: Result<Vec<PlanStep>, Refusal> =
+            supposed.into_iter().map(|step| decode_step(&state, step)).collect();
         let steps = steps?;
-        let played = self.foresight.work_out(move || state.foresee(&steps, wall_time())).await;
-        played.unwrap_or_else(|| Err(super::route::shutting_down()))
+        let result = self.foresight.run(move || state.dry_run(&steps, wall_time())).await;
+        result.unwrap_or_else(|| Err(super::router::shutting_down()))
     }
 
     /// Refuses ERROR_REVISION_MISMATCH when something has happened since the plan was made.
@@ -74,7 +79,7 @@ impl ClientApi {
         next_event: u64,
         mut command: Command,
     ) -> Result<Reply, Refusal> {
-        check_changes(&self.router.latest.get().state, &mut command)?;
+        check_agent_parameters(&self.router.latest.get().state, &mut command)?;
         self.router.execute(request, LogCommand::Planned { next_event, command }).await
     }
 }
@@ -83,21 +88,21 @@ fn is_plan(request: &wire::QueryRequest) -> bool {
     matches!(request.query, Some(Query::Plan(_)))
 }
 
-fn read_step(state: &State, supposition: wire::Supposition) -> Result<Step, Refusal> {
-    Ok(match supposition.supposed.ok_or_else(not_understood)? {
+fn decode_step(state: &State, supposition: wire::Supposition) -> Result<PlanStep, Refusal> {
+    Ok(match supposition.supposed.ok_or_else(unsupported_request)? {
         Supposed::Command(command) => {
-            let mut command = read_command(Some(command))?;
-            check_changes(state, &mut command)?;
-            Step::Asked(command)
+            let mut command = decode_command(Some(command))?;
+            check_agent_parameters(state, &mut command)?;
+            PlanStep::Client(command)
         }
-        Supposed::Evict(node) => Step::Evict(node),
-        Supposed::Loss(lost) => Step::Loss { nodes: lost.nodes, noticed_ms: noticed_ms(state) },
-        Supposed::Stop(node) => Step::Stop(node),
+        Supposed::Evict(node) => PlanStep::Evict(node),
+        Supposed::Loss(lost) => PlanStep::NodeLoss { nodes: lost.nodes, noticed_ms: failure_detection_ms(state) },
+        Supposed::Stop(node) => PlanStep::Stop(node),
     })
 }
 
 /// The nodes whose votes would be away.
-fn lost_by(published: &Published, supposed: &[wire::Supposition]) -> Result<BTreeSet<NodeId>, Refusal> {
+fn lost_nodes(published: &PublishedState, supposed: &[wire::Supposition]) -> Result<BTreeSet<NodeId>, Refusal> {
     let mut lost = BTreeSet::new();
     for supposition in supposed {
         let names = match &supposition.supposed {
@@ -112,23 +117,23 @@ fn lost_by(published: &Published, supposed: &[wire::Supposition]) -> Result<BTre
     Ok(lost)
 }
 
-fn plan_view(before: &State, ahead: &Foresight) -> wire::PlanView {
+fn plan_view(before: &State, plan: &DryRun) -> wire::PlanView {
     wire::PlanView {
-        accepted: proto::answer::accepted_to_wire(&ahead.reply) as i32,
-        groups: ahead.groups.iter().map(|group| group_view(&ahead.state, group)).collect(),
-        events: ahead.events.iter().map(|event| views::event(&ahead.state, event)).collect(),
+        accepted: proto::answer::accepted_to_wire(&plan.reply) as i32,
+        groups: plan.groups.iter().map(|group| group_view(&plan.state, group)).collect(),
+        events: plan.events.iter().map(|event| views::event(&plan.state, event)).collect(),
         next_event: before.next_event(),
-        fingerprint: format!("{:016x}", ahead.fingerprint),
-        duration_ms: ahead.duration_ms,
-        at_rest: ahead.is_at_rest,
+        fingerprint: format!("{:016x}", plan.fingerprint),
+        duration_ms: plan.duration_ms,
+        at_rest: plan.is_stable,
         quorum_lost: false,
     }
 }
 
-fn loss_view(published: &Published, loss: &Loss) -> wire::LossView {
+fn loss_view(published: &PublishedState, loss: &NodeLoss) -> wire::LossView {
     let state = &published.state;
     let quorum_lost = !query::has_quorum_without(published, &BTreeSet::from([loss.node]));
-    let stops = if quorum_lost { &state.everything_stops() } else { &loss.stops };
+    let stops = if quorum_lost { &state.quorum_loss_changes() } else { &loss.stops };
     wire::LossView {
         node: views::node_name(state, loss.node),
         moves: if quorum_lost { 0 } else { loss.moves as u32 },
@@ -139,15 +144,15 @@ fn loss_view(published: &Published, loss: &Loss) -> wire::LossView {
 
 fn group_view(state: &State, group: &GroupChange) -> wire::PlannedGroupView {
     let refused = group.refused.iter();
-    let spelled = |state: GroupState| if state == GroupState::Unknown { String::new() } else { state.to_string() };
+    let state_name = |state: GroupState| if state == GroupState::Unknown { String::new() } else { state.to_string() };
     wire::PlannedGroupView {
         id: group.id.to_string(),
         name: group.name.clone(),
         effect: group.effect.name().into(),
         from: group.from.clone(),
         to: group.to.clone(),
-        state_before: spelled(group.before),
-        state_after: spelled(group.after),
+        state_before: state_name(group.before),
+        state_after: state_name(group.after),
         begins_ms: group.begins_ms,
         lasts_ms: group.lasts_ms,
         because: group.because.as_ref().map(ToString::to_string).unwrap_or_default(),
@@ -159,11 +164,11 @@ fn group_view(state: &State, group: &GroupChange) -> wire::PlannedGroupView {
 }
 
 fn resource_view(resource: &ResourceChange) -> wire::PlannedResourceView {
-    let spelled = |state: Option<ResourceState>| state.map(|state| state.to_string()).unwrap_or_default();
+    let state_name = |state: Option<ResourceState>| state.map(|state| state.to_string()).unwrap_or_default();
     wire::PlannedResourceView {
         name: resource.name.clone(),
-        state_before: spelled(resource.before),
-        state_after: spelled(resource.after),
+        state_before: state_name(resource.before),
+        state_after: state_name(resource.after),
         restarts: resource.restarts,
     }
 }

@@ -1,7 +1,7 @@
 //! A control code for what runs a resource or knows its type: a resource library, or the host of a built-in type. On the node that has to answer.
 
 use super::Router;
-use crate::published::Published;
+use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use host_proto::host::Start;
 use host_proto::start_to_wire;
@@ -11,42 +11,46 @@ use proto::client::{ControlResourceReply, ControlResourceRequest};
 /// The largest input that a resource host takes.
 const INPUT_BYTES_MAX: usize = 1024 * 1024;
 
-pub async fn ask(router: &Router, me: NodeId, asked: ControlResourceRequest) -> Result<ControlResourceReply, Refusal> {
+pub async fn dispatch(
+    router: &Router,
+    me: NodeId,
+    request: ControlResourceRequest,
+) -> Result<ControlResourceReply, Refusal> {
     // Types do not change what they are, so the newest state is not needed to see that no library runs one.
     let latest = router.latest.get();
-    if is_built_in(&latest, &asked) && !is_carried_out(&latest.state, &asked) {
+    if is_built_in(&latest, &request) && !is_handled_by_host(&latest.state, &request) {
         return Ok(ControlResourceReply { built_in: true, ..ControlResourceReply::by_default() });
     }
-    if asked.input.len() > INPUT_BYTES_MAX {
+    if request.input.len() > INPUT_BYTES_MAX {
         let message = format!("A library takes at most {INPUT_BYTES_MAX} bytes with a control code");
         return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message));
     }
     let published = router.read().await?;
     let state = &published.state;
-    let (node, asked) = if asked.resource.is_empty() {
-        (node_for_type(state, me, &asked)?, asked)
+    let (node, request) = if request.resource.is_empty() {
+        (node_for_type(state, me, &request)?, request)
     } else {
-        let resource = state.resolve_resource(&asked.resource)?;
-        let owner = match is_carried_out(state, &asked) {
-            true => match state.wanted_for(resource) {
+        let resource = state.resolve_resource(&request.resource)?;
+        let owner = match is_handled_by_host(state, &request) {
+            true => match state.assignment_for(resource) {
                 Some((owner, _)) => Some(owner),
                 None => {
                     let code = Win32Code::ERROR_RESOURCE_NOT_ONLINE.number();
                     return Ok(ControlResourceReply { code, ..ControlResourceReply::by_default() });
                 }
             },
-            false => state.opening_of(resource).map(|(owner, _)| owner),
+            false => state.library_spec(resource).map(|(owner, _)| owner),
         };
-        (owner, ControlResourceRequest { resource: resource.to_string(), ..asked })
+        (owner, ControlResourceRequest { resource: resource.to_string(), ..request })
     };
     // A library on a node that is down cannot be asked.
     let Some(node) = node.filter(|node| state.active_incarnation(*node).is_some()) else {
         return Ok(ControlResourceReply::by_default());
     };
     if node == me {
-        return Ok(answer_here(router, asked).await);
+        return Ok(handle_locally(router, request).await);
     }
-    match router.forwarder.control_resource(node, asked).await {
+    match router.forwarder.control_resource(node, request).await {
         Ok(reply) => Ok(reply),
         // The program of that node is older than resource libraries.
         Err(status) if status.code() == tonic::Code::Unimplemented => Ok(ControlResourceReply::by_default()),
@@ -58,48 +62,48 @@ pub async fn ask(router: &Router, me: NodeId, asked: ControlResourceRequest) -> 
 }
 
 /// On the node that was chosen: its own resource host asks the library, which it opens for that when the resource does not run.
-pub async fn answer_here(router: &Router, asked: ControlResourceRequest) -> ControlResourceReply {
-    let mut opening = opening(&router.latest.get().state, &asked);
-    if opening.is_none() {
+pub async fn handle_locally(router: &Router, request: ControlResourceRequest) -> ControlResourceReply {
+    let mut start = open_parameters(&router.latest.get().state, &request);
+    if start.is_none() {
         // What was created a moment ago may not have arrived here.
-        opening = router.read().await.ok().and_then(|published| self::opening(&published.state, &asked));
+        start = router.read().await.ok().and_then(|published| self::open_parameters(&published.state, &request));
     }
-    router.controls.ask(&asked, opening).await
+    router.controls.control(&request, start).await
 }
 
-fn opening(state: &State, asked: &ControlResourceRequest) -> Option<Start> {
-    let start = match asked.resource.parse() {
-        Ok(resource) => state.opening_of(ResourceId(resource))?.1,
-        Err(_) => state.opening_of_type(&asked.resource_type)?,
+fn open_parameters(state: &State, request: &ControlResourceRequest) -> Option<Start> {
+    let start = match request.resource.parse() {
+        Ok(resource) => state.library_spec(ResourceId(resource))?.1,
+        Err(_) => state.library_spec_of_type(&request.resource_type)?,
     };
     Some(start_to_wire(&start))
 }
 
 /// The node that is named, or else this one before others that are up, if it may have resources of the type.
-fn node_for_type(state: &State, me: NodeId, asked: &ControlResourceRequest) -> Result<Option<NodeId>, Refusal> {
-    let of_type = state.resolve_type(&asked.resource_type)?;
-    let may = |node: &NodeId| {
+fn node_for_type(state: &State, me: NodeId, request: &ControlResourceRequest) -> Result<Option<NodeId>, Refusal> {
+    let of_type = state.resolve_type(&request.resource_type)?;
+    let is_eligible = |node: &NodeId| {
         let is_possible = of_type.possible_owners.as_ref().is_none_or(|owners| owners.contains(node));
         is_possible && state.active_incarnation(*node).is_some()
     };
-    if asked.node.is_empty() {
-        return Ok([me].iter().chain(state.config().nodes.keys()).copied().find(may));
+    if request.node.is_empty() {
+        return Ok([me].iter().chain(state.config().nodes.keys()).copied().find(is_eligible));
     }
-    Ok(Some(state.resolve_node(&asked.node)?).filter(may))
+    Ok(Some(state.resolve_node(&request.node)?).filter(is_eligible))
 }
 
-fn is_built_in(published: &Published, asked: &ControlResourceRequest) -> bool {
+fn is_built_in(published: &PublishedState, request: &ControlResourceRequest) -> bool {
     let state = &published.state;
-    if asked.resource.is_empty() {
-        return state.resolve_type(&asked.resource_type).is_ok()
-            && state.opening_of_type(&asked.resource_type).is_none();
+    if request.resource.is_empty() {
+        return state.resolve_type(&request.resource_type).is_ok()
+            && state.library_spec_of_type(&request.resource_type).is_none();
     }
-    state.resolve_resource(&asked.resource).is_ok_and(|resource| state.opening_of(resource).is_none())
+    state.resolve_resource(&request.resource).is_ok_and(|resource| state.library_spec(resource).is_none())
 }
 
 /// Some built-in types have codes of their own, which the resource host carries out while the resource is online.
-fn is_carried_out(state: &State, asked: &ControlResourceRequest) -> bool {
-    let resource = state.resolve_resource(&asked.resource).ok().and_then(|id| state.config().resources.get(&id));
+fn is_handled_by_host(state: &State, request: &ControlResourceRequest) -> bool {
+    let resource = state.resolve_resource(&request.resource).ok().and_then(|id| state.config().resources.get(&id));
     let known = resource.and_then(|resource| resource_types::find(&resource.type_name));
-    known.is_some_and(|known| known.controls.contains(&asked.code)) && state.version() >= Version::SECOND
+    known.is_some_and(|known| known.controls.contains(&request.code)) && state.version() >= Version::SECOND
 }

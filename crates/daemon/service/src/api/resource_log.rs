@@ -1,7 +1,7 @@
 //! What a resource has printed, from all nodes on which it ran.
 
 use super::{Router, Streaming, views};
-use crate::resource_log::{Line, ResourceLogs};
+use crate::host::resource_log::{Line, ResourceLogs};
 use model::{NodeId, Refusal, ResourceId};
 use proto::client::{ResourceLogLine, ResourceLogRequest};
 use std::time::Duration;
@@ -17,44 +17,44 @@ const LINES_MAX: u32 = 20_000;
 /// Lines on their way to a reader.
 const BACKLOG: usize = 256;
 /// For the answer of another node.
-const PATIENCE: Duration = Duration::from_secs(3);
+const PEER_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Of this node alone: what there is, a mark, and then what comes.
-pub fn of_this_node(logs: &ResourceLogs, node: String, asked: &ResourceLogRequest) -> ResourceLog {
+pub fn stream_local(logs: &ResourceLogs, node: String, request: &ResourceLogRequest) -> ResourceLog {
     let (sender, receiver) = mpsc::channel(BACKLOG);
-    let Ok(resource) = asked.resource.parse().map(ResourceId) else { return receiver };
-    let (lines, follow) = (asked.lines.min(LINES_MAX) as usize, asked.follow);
+    let Ok(resource) = request.resource.parse().map(ResourceId) else { return receiver };
+    let (lines, follow) = (request.lines.min(LINES_MAX) as usize, request.follow);
     let logs = logs.clone();
     tokio::spawn(async move {
         // First the new ones: none is missed between the two.
-        let new = logs.follow();
-        let kept = tokio::task::spawn_blocking(move || logs.newest(resource, lines)).await.unwrap_or_default();
-        let mark = ResourceLogLine { caught_up: true, ..ResourceLogLine::default() };
-        for line in kept.into_iter().map(|line| to_wire(&node, line)).chain([mark]) {
+        let new_lines = logs.follow();
+        let stored = tokio::task::spawn_blocking(move || logs.newest(resource, lines)).await.unwrap_or_default();
+        let marker = ResourceLogLine { caught_up: true, ..ResourceLogLine::default() };
+        for line in stored.into_iter().map(|line| to_wire(&node, line)).chain([marker]) {
             if sender.send(Ok(line)).await.is_err() {
                 return;
             }
         }
         if follow {
-            go_on(new, resource, &node, &sender).await;
+            follow_local(new_lines, resource, &node, &sender).await;
         }
     });
     receiver
 }
 
-async fn go_on(
-    mut new: broadcast::Receiver<(ResourceId, Line)>,
+async fn follow_local(
+    mut new_lines: broadcast::Receiver<(ResourceId, Line)>,
     resource: ResourceId,
     node: &str,
     sender: &mpsc::Sender<Result<ResourceLogLine, Status>>,
 ) {
     loop {
         let next = tokio::select! {
-            next = new.recv() => next,
+            next = new_lines.recv() => next,
             () = sender.closed() => return,
         };
         match next {
-            Ok((of, line)) if of == resource => {
+            Ok((source, line)) if source == resource => {
                 if sender.send(Ok(to_wire(node, line))).await.is_err() {
                     return;
                 }
@@ -73,15 +73,15 @@ fn to_wire(node: &str, line: Line) -> ResourceLogLine {
 }
 
 /// Of all nodes: the newest lines in the order of their times, and then what comes.
-pub fn of_all_nodes(
+pub fn stream_all(
     router: &Router,
     logs: &ResourceLogs,
     me: NodeId,
-    asked: ResourceLogRequest,
+    request: ResourceLogRequest,
 ) -> Result<Streaming<ResourceLogLine>, Refusal> {
     let published = router.latest.get();
-    let resource = published.state.resolve_resource(&asked.resource)?.to_string();
-    let asked = ResourceLogRequest { resource, ..asked };
+    let resource = published.state.resolve_resource(&request.resource)?.to_string();
+    let request = ResourceLogRequest { resource, ..request };
     let nodes: Vec<(NodeId, String)> =
         published.state.config().nodes.keys().map(|node| (*node, views::node_name(&published.state, *node))).collect();
     let (router, logs) = (router.clone(), logs.clone());
@@ -89,37 +89,37 @@ pub fn of_all_nodes(
     tokio::spawn(async move {
         let mut sources = Vec::new();
         for (node, name) in nodes {
-            let (router, logs, asked) = (router.clone(), logs.clone(), asked.clone());
+            let (router, logs, request) = (router.clone(), logs.clone(), request.clone());
             sources.push(tokio::spawn(async move {
                 let lines: Streaming<ResourceLogLine> = if node == me {
-                    Box::pin(ReceiverStream::new(of_this_node(&logs, name.clone(), &asked)))
+                    Box::pin(ReceiverStream::new(stream_local(&logs, name.clone(), &request)))
                 } else {
-                    match timeout(PATIENCE, router.forwarder.resource_log(node, asked)).await {
+                    match timeout(PEER_TIMEOUT, router.forwarder.resource_log(node, request)).await {
                         Ok(Ok(lines)) => Box::pin(lines),
                         Ok(Err(status)) => return (vec![missing(name, status.message())], None),
                         Err(_) => return (vec![missing(name, "it does not answer")], None),
                     }
                 };
-                caught_up(name, lines).await
+                read_stored(name, lines).await
             }));
         }
-        let (mut kept, mut going_on) = (Vec::new(), Vec::new());
+        let (mut stored, mut live_streams) = (Vec::new(), Vec::new());
         for source in sources {
             let Ok((lines, rest)) = source.await else { continue };
-            kept.extend(lines);
-            going_on.extend(rest);
+            stored.extend(lines);
+            live_streams.extend(rest);
         }
-        kept.sort_by(|a, b| (!a.missing, &a.time).cmp(&(!b.missing, &b.time)));
-        let missing = kept.iter().take_while(|line| line.missing).count();
-        let surplus = (kept.len() - missing).saturating_sub(asked.lines as usize);
-        kept.drain(missing..missing + surplus);
-        for line in kept {
+        stored.sort_by(|a, b| (!a.missing, &a.time).cmp(&(!b.missing, &b.time)));
+        let missing = stored.iter().take_while(|line| line.missing).count();
+        let surplus = (stored.len() - missing).saturating_sub(request.lines as usize);
+        stored.drain(missing..missing + surplus);
+        for line in stored {
             if sender.send(Ok(line)).await.is_err() {
                 return;
             }
         }
-        if asked.follow {
-            going_on.into_iter().for_each(|lines| drop(tokio::spawn(pass_on(lines, sender.clone()))));
+        if request.follow {
+            live_streams.into_iter().for_each(|lines| drop(tokio::spawn(forward_lines(lines, sender.clone()))));
         }
     });
     Ok(Box::pin(ReceiverStream::new(receiver)))
@@ -131,26 +131,26 @@ fn missing(node: String, why: &str) -> ResourceLogLine {
 }
 
 /// The lines that there were, and the stream of those that come.
-async fn caught_up(
+async fn read_stored(
     node: String,
     mut lines: Streaming<ResourceLogLine>,
 ) -> (Vec<ResourceLogLine>, Option<Streaming<ResourceLogLine>>) {
-    let mut kept = Vec::new();
+    let mut stored = Vec::new();
     loop {
-        match timeout(PATIENCE, lines.next()).await {
-            Ok(Some(Ok(line))) if line.caught_up => return (kept, Some(lines)),
-            Ok(Some(Ok(line))) => kept.push(line),
-            Ok(None) => return (kept, None),
-            Ok(Some(Err(status))) => kept.push(missing(node.clone(), status.message())),
+        match timeout(PEER_TIMEOUT, lines.next()).await {
+            Ok(Some(Ok(line))) if line.caught_up => return (stored, Some(lines)),
+            Ok(Some(Ok(line))) => stored.push(line),
+            Ok(None) => return (stored, None),
+            Ok(Some(Err(status))) => stored.push(missing(node.clone(), status.message())),
             Err(_) => {
-                kept.push(missing(node, "it does not answer"));
-                return (kept, None);
+                stored.push(missing(node, "it does not answer"));
+                return (stored, None);
             }
         }
     }
 }
 
-async fn pass_on(mut lines: Streaming<ResourceLogLine>, sender: mpsc::Sender<Result<ResourceLogLine, Status>>) {
+async fn forward_lines(mut lines: Streaming<ResourceLogLine>, sender: mpsc::Sender<Result<ResourceLogLine, Status>>) {
     loop {
         let next = tokio::select! {
             next = lines.next() => next,

@@ -3,15 +3,15 @@
 //!
 //! Nothing is decided here: the state says which machine goes where, and whether it goes on there (docs/decisions/0027-live-migration.md).
 
-mod needs;
+mod compatibility;
+mod memory_stream;
 mod source;
 mod target;
-mod way;
 
 use crate::api::ClientApi;
 use cluster_state::State;
 use model::ResourceId;
-use resource_host::qmp::Conversation;
+use resource_host::qmp::QmpConnection;
 use resource_types::{MACHINE_MIGRATION, resource_directory};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -21,86 +21,86 @@ use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 /// Between two looks at machines that are on their way.
-const LOOK_AGAIN: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// For one answer of a QEMU on this machine.
-const ANSWER_LIMIT: Duration = Duration::from_secs(10);
+const QMP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Shared by all tasks.
 #[derive(Clone)]
-pub struct Machines {
+pub struct LiveMigrations {
     api: ClientApi,
 }
 
-impl Machines {
-    pub fn new(api: ClientApi) -> Machines {
-        Machines { api }
+impl LiveMigrations {
+    pub fn new(api: ClientApi) -> LiveMigrations {
+        LiveMigrations { api }
     }
 
     /// Kept for as long as the service runs.
-    pub fn start(api: ClientApi, runtime: &Runtime) -> Machines {
-        let machines = Machines::new(api);
-        runtime.spawn(machines.clone().keep());
-        machines
+    pub fn start(api: ClientApi, runtime: &Runtime) -> LiveMigrations {
+        let migrations = LiveMigrations::new(api);
+        runtime.spawn(migrations.clone().run());
+        migrations
     }
 
-    async fn keep(self) {
+    async fn run(self) {
         let mut latest = self.api.router.latest.clone();
-        let mut leaving: BTreeMap<ResourceId, JoinHandle<()>> = BTreeMap::new();
+        let mut outgoing: BTreeMap<ResourceId, JoinHandle<()>> = BTreeMap::new();
         loop {
-            leaving.retain(|_, task| !task.is_finished());
-            let wanted = latest.get().state.migrations_from(self.api.me());
-            for (id, migration) in &wanted {
-                leaving.entry(*id).or_insert_with(|| tokio::spawn(self.clone().bring(*id, *migration)));
+            outgoing.retain(|_, task| !task.is_finished());
+            let desired = latest.get().state.migrations_from(self.api.me());
+            for (id, migration) in &desired {
+                outgoing.entry(*id).or_insert_with(|| tokio::spawn(self.clone().migrate(*id, *migration)));
             }
-            let goes_on = match wanted.is_empty() && leaving.is_empty() {
+            let is_running = match desired.is_empty() && outgoing.is_empty() {
                 true => latest.changed().await,
                 // Another move of the same machine waits for the end of the one before.
-                false => timeout(LOOK_AGAIN, latest.changed()).await.unwrap_or(true),
+                false => timeout(POLL_INTERVAL, latest.changed()).await.unwrap_or(true),
             };
-            if !goes_on {
+            if !is_running {
                 return;
             }
         }
     }
 
     /// Where the sockets of its QEMU are.
-    fn folder(&self, id: ResourceId) -> PathBuf {
+    fn socket_directory(&self, id: ResourceId) -> PathBuf {
         resource_directory(&self.api.settings.state_dir, id)
     }
 
     /// Waits for a state of which that is so.
-    async fn until(&self, is_so: impl Fn(&State) -> bool) {
+    async fn wait_until(&self, condition: impl Fn(&State) -> bool) {
         let mut latest = self.api.router.latest.clone();
-        while !is_so(&latest.get().state) && latest.changed().await {}
+        while !condition(&latest.get().state) && latest.changed().await {}
     }
 }
 
 /// With the QEMU whose sockets are there.
-async fn converse(folder: &Path) -> Result<Conversation, String> {
-    let begun = async {
-        let mut machine = Conversation::begin(&folder.join(MACHINE_MIGRATION)).await?;
-        machine.ask(r#"{"execute":"qmp_capabilities"}"#).await?;
-        Ok(machine)
+async fn connect_qmp(directory: &Path) -> Result<QmpConnection, String> {
+    let handshake = async {
+        let mut qmp = QmpConnection::connect(&directory.join(MACHINE_MIGRATION)).await?;
+        qmp.execute(r#"{"execute":"qmp_capabilities"}"#).await?;
+        Ok(qmp)
     };
-    timeout(ANSWER_LIMIT, begun).await.unwrap_or_else(|_| Err("QEMU does not answer".into()))
+    timeout(QMP_TIMEOUT, handshake).await.unwrap_or_else(|_| Err("QEMU does not answer".into()))
 }
 
 /// One command that ends what is under way.
-async fn order(folder: &Path, command: &str) {
-    let ordered = async { converse(folder).await?.ask(command).await };
+async fn send_best_effort(directory: &Path, command: &str) {
+    let send = async { connect_qmp(directory).await?.execute(command).await };
     // It may have ended.
-    drop(timeout(ANSWER_LIMIT, ordered).await);
+    drop(timeout(QMP_TIMEOUT, send).await);
 }
 
 /// Switches on what a migration can do.
-fn capabilities(names: &[&str]) -> String {
+fn enable_capabilities(names: &[&str]) -> String {
     let on: Vec<serde_json::Value> =
         names.iter().map(|name| serde_json::json!({"capability": name, "state": true})).collect();
     serde_json::json!({"execute": "migrate-set-capabilities", "arguments": {"capabilities": on}}).to_string()
 }
 
 /// `migrate` or `migrate-incoming` by way of a socket on this machine.
-fn by_way_of(command: &str, socket: &Path) -> String {
+fn migrate_command(command: &str, socket: &Path) -> String {
     let uri = format!("unix:{}", socket.display());
     serde_json::json!({"execute": command, "arguments": {"uri": uri}}).to_string()
 }

@@ -4,43 +4,43 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
 /// No histogram here has more ends.
-const ENDS_MOST: usize = 15;
+const BOUNDS_MAX: usize = 15;
 
 /// From a fast disk to a slow network.
-pub const SHORT_S: &[f64] = &[0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0];
+pub const SHORT_BUCKETS_S: &[f64] = &[0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0];
 /// From a move on one machine to an application that takes its time.
-pub const LONG_S: &[f64] = &[0.01, 0.05, 0.1, 0.25, 0.5, 1.0, 2.0, 5.0, 10.0, 30.0, 60.0, 300.0];
+pub const LONG_BUCKETS_S: &[f64] = &[0.01, 0.05, 0.1, 0.25, 0.5, 1.0, 2.0, 5.0, 10.0, 30.0, 60.0, 300.0];
 
 pub struct Histogram {
     /// Upper ends, growing.
-    ends_s: &'static [f64],
+    bounds_s: &'static [f64],
     /// One for each end, and one for what is beyond the last.
-    counts: [AtomicU64; ENDS_MOST + 1],
+    counts: [AtomicU64; BOUNDS_MAX + 1],
     sum_ns: AtomicU64,
 }
 
 impl Histogram {
-    pub const fn new(ends_s: &'static [f64]) -> Histogram {
-        assert!(ends_s.len() <= ENDS_MOST);
-        Histogram { ends_s, counts: [const { AtomicU64::new(0) }; ENDS_MOST + 1], sum_ns: AtomicU64::new(0) }
+    pub const fn new(bounds_s: &'static [f64]) -> Histogram {
+        assert!(bounds_s.len() <= BOUNDS_MAX);
+        Histogram { bounds_s, counts: [const { AtomicU64::new(0) }; BOUNDS_MAX + 1], sum_ns: AtomicU64::new(0) }
     }
 
-    pub fn note(&self, took: Duration) {
-        let seconds = took.as_secs_f64();
-        let place = self.ends_s.iter().position(|end| seconds <= *end).unwrap_or(self.ends_s.len());
-        self.counts[place].fetch_add(1, Relaxed);
-        self.sum_ns.fetch_add(u64::try_from(took.as_nanos()).unwrap_or(u64::MAX), Relaxed);
+    pub fn observe(&self, duration: Duration) {
+        let seconds = duration.as_secs_f64();
+        let bucket = self.bounds_s.iter().position(|bound| seconds <= *bound).unwrap_or(self.bounds_s.len());
+        self.counts[bucket].fetch_add(1, Relaxed);
+        self.sum_ns.fetch_add(u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX), Relaxed);
     }
 
     /// How many took at most so long, for each end, and how many there are in all.
-    pub fn cumulated(&self) -> (Vec<(f64, u64)>, u64) {
+    pub fn cumulative_counts(&self) -> (Vec<(f64, u64)>, u64) {
         let mut sum = 0;
-        let mut so_far = |place: usize| {
-            sum += self.counts[place].load(Relaxed);
+        let mut accumulate = |bucket: usize| {
+            sum += self.counts[bucket].load(Relaxed);
             sum
         };
-        let ends = self.ends_s.iter().enumerate().map(|(place, end)| (*end, so_far(place))).collect();
-        (ends, so_far(self.ends_s.len()))
+        let buckets = self.bounds_s.iter().enumerate().map(|(bucket, bound)| (*bound, accumulate(bucket))).collect();
+        (buckets, accumulate(self.bounds_s.len()))
     }
 
     pub fn sum_s(&self) -> f64 {
@@ -53,12 +53,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_time_counts_up_to_its_end_and_beyond() {
+    fn buckets_are_cumulative_and_inclusive() {
         let histogram = Histogram::new(&[0.1, 1.0]);
         for ms in [100, 101, 5_000] {
-            histogram.note(Duration::from_millis(ms));
+            histogram.observe(Duration::from_millis(ms));
         }
-        assert_eq!(histogram.cumulated(), (vec![(0.1, 1), (1.0, 2)], 3));
+        assert_eq!(histogram.cumulative_counts(), (vec![(0.1, 1), (1.0, 2)], 3));
         assert!((histogram.sum_s() - 5.201).abs() < 1e-9);
     }
 }

@@ -3,60 +3,60 @@
 //! Start reading at [`table`]; a new metric is a row there, and a line where it is written.
 
 mod cluster;
-mod counted;
+mod event_counters;
 mod histogram;
 mod node;
 mod table;
-mod text;
+mod text_format;
 
-pub use counted::{cause_of, count};
-pub use text::CONTENT_TYPE;
+pub use event_counters::{cause_of, count_events};
+pub use text_format::CONTENT_TYPE;
 
 use crate::api::ClientApi;
-use crate::published::Published;
-use histogram::{Histogram, SHORT_S};
+use crate::runtime::published_state::PublishedState;
+use histogram::{Histogram, SHORT_BUCKETS_S};
 use model::NodeId;
-use node::Node;
+use node::NodeMetrics;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use text::Text;
+use text_format::TextEncoder;
 
 // Of this process; counted where it happens.
-pub static COMMITS: Histogram = Histogram::new(SHORT_S);
-pub static SYNCS: Histogram = Histogram::new(SHORT_S);
-pub static LEASE_MARGINS: Histogram = Histogram::new(SHORT_S);
-pub static ALERTS_TOLD: AtomicU64 = AtomicU64::new(0);
+pub static COMMIT_LATENCY: Histogram = Histogram::new(SHORT_BUCKETS_S);
+pub static SYNC_LATENCY: Histogram = Histogram::new(SHORT_BUCKETS_S);
+pub static LEASE_MARGINS: Histogram = Histogram::new(SHORT_BUCKETS_S);
+pub static ALERTS_DELIVERED: AtomicU64 = AtomicU64::new(0);
 pub static ALERTS_GIVEN_UP: AtomicU64 = AtomicU64::new(0);
 
 /// Of which nodes the groups and resources are told.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Whose {
+pub enum MetricsScope {
     All,
     /// Those of this node; and where it leads, of nodes that are down: so that all nodes together tell of each once.
     Own(NodeId),
 }
 
-impl Whose {
-    fn has(self, published: &Published, owner: NodeId) -> bool {
+impl MetricsScope {
+    fn includes(self, published: &PublishedState, owner: NodeId) -> bool {
         match self {
-            Whose::All => true,
-            Whose::Own(me) if owner == me => true,
-            Whose::Own(me) => published.is_led_by(me) && published.state.active_incarnation(owner).is_none(),
+            MetricsScope::All => true,
+            MetricsScope::Own(me) if owner == me => true,
+            MetricsScope::Own(me) => published.is_led_by(me) && published.state.active_incarnation(owner).is_none(),
         }
     }
 }
 
-pub fn page(api: &ClientApi, whose: Whose) -> String {
+pub fn page(api: &ClientApi, scope: MetricsScope) -> String {
     let published = api.router.latest.get();
-    make(&Node::of(api, &published), &published, whose)
+    render(&NodeMetrics::collect(api, &published), &published, scope)
 }
 
-fn make(node: &Node, published: &Published, whose: Whose) -> String {
-    let mut text = Text::default();
+fn render(node: &NodeMetrics, published: &PublishedState, scope: MetricsScope) -> String {
+    let mut text = TextEncoder::default();
     node::write(&mut text, node, published);
-    cluster::write(&mut text, published, whose);
-    counted::write_all(&mut text, &published.state);
+    cluster::write(&mut text, published, scope);
+    event_counters::write_all(&mut text, &published.state);
     text.add(&table::ALERTS, |samples| {
-        samples.add(&["told"], ALERTS_TOLD.load(Relaxed));
+        samples.add(&["told"], ALERTS_DELIVERED.load(Relaxed));
         samples.add(&["given_up"], ALERTS_GIVEN_UP.load(Relaxed));
     });
     text.into_string()
@@ -64,47 +64,47 @@ fn make(node: &Node, published: &Published, whose: Whose) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::counted::Counted;
-    use super::node::Peer;
-    use super::text::tests::read;
+    use super::event_counters::EventCounters;
+    use super::node::PeerMetrics;
+    use super::text_format::tests::parse_page;
     use super::*;
     use cluster_state::State;
     use cluster_state::command::{Command, DownCause, GroupCommand, MemberCommand, ResourceCommand};
     use consensus::io::{Status, Voters};
     use model::{GroupId, Guid, Incarnation, ResourceId, VoterId};
-    use state_fixture::{done, joined};
+    use state_fixture::{apply_ok, joined};
 
     fn with_group() -> State {
         let mut state = joined(3);
         let (id, owner) = (GroupId(Guid([7; 16])), NodeId(2));
-        done(
+        apply_ok(
             &mut state,
             Command::Group(GroupCommand::Create { id, name: "Web \"1\"".into(), group_type: 9999, owner }),
         );
         let (id, group) = (ResourceId(Guid([8; 16])), "Web \"1\"".to_owned());
         let (name, type_name) = ("web".into(), "Generic Application".into());
         let create = ResourceCommand::Create { id, group: group.clone(), name, type_name, separate_monitor: false };
-        done(&mut state, Command::Resource(create));
-        done(&mut state, Command::Group(GroupCommand::Online { group, node: None, flags: 0 }));
+        apply_ok(&mut state, Command::Resource(create));
+        apply_ok(&mut state, Command::Group(GroupCommand::Online { group, node: None, flags: 0 }));
         state
     }
 
-    fn published(state: State, leader: u32) -> Published {
+    fn published(state: State, leader: u32) -> PublishedState {
         let voter = |node| VoterId { node: NodeId(node), storage: 1 };
         let voters = Voters { voters: (1..=3).map(voter).collect(), ..Voters::default() };
         let status = Status { voters, leader: Some(voter(leader)), ..Status::default() };
-        Published { state, status, handing_over: false }
+        PublishedState { state, status, handing_over: false }
     }
 
-    fn node() -> Node {
-        let peers = vec![Peer { name: "n2".into(), connected: true, silent_ms: Some(20) }];
-        Node { cluster: "C".into(), name: "n1".into(), peers, ..Node::default() }
+    fn node() -> NodeMetrics {
+        let peers = vec![PeerMetrics { name: "n2".into(), connected: true, silent_ms: Some(20) }];
+        NodeMetrics { cluster: "C".into(), name: "n1".into(), peers, ..NodeMetrics::default() }
     }
 
     #[test]
-    fn every_metric_of_the_table_is_written_in_its_order() {
-        let page = make(&node(), &published(with_group(), 1), Whose::All);
-        read(&page);
+    fn page_has_every_metric_in_table_order() {
+        let page = render(&node(), &published(with_group(), 1), MetricsScope::All);
+        parse_page(&page);
         let written: Vec<&str> =
             page.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split(' ').next()).collect();
         let known: Vec<&str> = table::TABLE.iter().map(|metric| metric.name).collect();
@@ -112,8 +112,8 @@ mod tests {
     }
 
     #[test]
-    fn states_are_those_of_the_objects() {
-        let samples = read(&make(&node(), &published(with_group(), 1), Whose::All));
+    fn state_metrics_match_the_objects() {
+        let samples = parse_page(&render(&node(), &published(with_group(), 1), MetricsScope::All));
         let has = |series: &str| assert_eq!(samples.get(series), Some(&1.0), "{series}: {samples:#?}");
         has(r#"quorate_node_state{node="n3",state="Up"}"#);
         has(r#"quorate_votes{voter="n1"}"#);
@@ -123,28 +123,28 @@ mod tests {
     }
 
     #[test]
-    fn all_nodes_together_tell_of_each_group_once() {
+    fn own_scopes_cover_each_group_once() {
         let published = published(with_group(), 1);
-        let groups = |whose| {
-            let samples = read(&make(&node(), &published, whose));
+        let groups = |scope| {
+            let samples = parse_page(&render(&node(), &published, scope));
             let groups = samples.into_keys().filter(|series| series.starts_with("quorate_group_state"));
             groups.collect::<Vec<String>>()
         };
-        let mut apart: Vec<String> = (1..=3).flat_map(|node| groups(Whose::Own(NodeId(node)))).collect();
-        apart.sort();
-        assert_eq!(apart, groups(Whose::All));
+        let mut per_node: Vec<String> = (1..=3).flat_map(|node| groups(MetricsScope::Own(NodeId(node)))).collect();
+        per_node.sort();
+        assert_eq!(per_node, groups(MetricsScope::All));
     }
 
     #[test]
-    fn a_failover_is_counted() {
+    fn failover_is_counted() {
         let mut state = with_group();
         let (node, incarnation, cause) = (NodeId(2), Incarnation(2), DownCause::LeaseExpired);
-        done(&mut state, MemberCommand::Down { node, incarnation, cause, silent_ms: 1_450 });
-        let mut counted = Counted::new();
-        state.events_after(0, usize::MAX).iter().for_each(|event| counted.take(event));
-        let mut text = Text::default();
-        counted.write(&mut text, &state);
-        let samples = read(&text.into_string());
+        apply_ok(&mut state, MemberCommand::Down { node, incarnation, cause, silent_ms: 1_450 });
+        let mut counters = EventCounters::new();
+        state.events_after(0, usize::MAX).iter().for_each(|event| counters.record(event));
+        let mut text = TextEncoder::default();
+        counters.write(&mut text, &state);
+        let samples = parse_page(&text.into_string());
         assert_eq!(samples[r#"quorate_failovers_total{group="Web \"1\""}"#], 1.0);
         assert!(samples[r#"quorate_events_total{level="error"}"#] >= 1.0);
     }

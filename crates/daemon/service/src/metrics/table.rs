@@ -96,20 +96,20 @@ mod tests {
 
     /// The table in docs/monitoring.md is made of the one here: `UPDATE_DOCS=1` writes it.
     #[test]
-    fn the_manual_has_every_metric() {
+    fn manual_lists_every_metric() {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/monitoring.md");
         let page = std::fs::read_to_string(&path).unwrap();
         let (before, rest) = page.split_once(BEGIN).expect("the page has the table");
         let after = rest.find("\n\n").map_or("", |end| &rest[end + 1..]);
-        let right = [before, BEGIN, &rows(), after].concat();
+        let expected = [before, BEGIN, &rows(), after].concat();
         if std::env::var_os("UPDATE_DOCS").is_some() {
-            std::fs::write(&path, &right).unwrap();
+            std::fs::write(&path, &expected).unwrap();
         }
-        assert!(std::fs::read_to_string(&path).unwrap() == right, "docs/monitoring.md is outdated; ./fix writes it");
+        assert!(std::fs::read_to_string(&path).unwrap() == expected, "docs/monitoring.md is outdated; ./fix writes it");
     }
 
     #[test]
-    fn names_are_as_prometheus_wants_them() {
+    fn names_follow_prometheus_conventions() {
         for metric in TABLE {
             let Metric { name, kind, help, .. } = *metric;
             assert!(name.starts_with("quorate_") && name.bytes().all(|byte| byte == b'_' || byte.is_ascii_lowercase()));
@@ -120,11 +120,11 @@ mod tests {
 
     /// What the rules and the board in packaging/monitoring ask for is there.
     #[test]
-    fn rules_and_board_use_known_metrics() {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../packaging/monitoring");
+    fn rules_and_dashboard_use_known_metrics() {
+        let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../packaging/monitoring");
         let mut used = 0;
         for file in ["prometheus-rules.yml", "grafana-board.json"] {
-            let text = std::fs::read_to_string(folder.join(file)).unwrap();
+            let text = std::fs::read_to_string(directory.join(file)).unwrap();
             let words = text
                 .split(|c: char| !c.is_ascii_alphanumeric() && c != '_')
                 .filter(|word| word.starts_with("quorate_"));

@@ -16,9 +16,9 @@ use tokio::time::{sleep, timeout};
 
 const PATH: &str = "/etc/hosts";
 /// Between two looks at a state that changes.
-const LOOK_AGAIN: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Other programs may write the whole file.
-const LOOK_ANYWAY: Duration = Duration::from_secs(60);
+const RESYNC_INTERVAL: Duration = Duration::from_secs(60);
 /// A longer name is none (RFC 1035 2.3.4).
 const NAME_BYTES_MAX: usize = 253;
 /// Of what a file has besides its owner and its mode: an access list, the label of SELinux.
@@ -27,34 +27,34 @@ const ATTRIBUTE_BYTES_MAX: usize = 64 * 1024;
 /// As long as the service runs.
 pub(crate) async fn watch(api: ClientApi) {
     let mut latest = api.router.latest.clone();
-    let mut said = String::new();
+    let mut last_problem = String::new();
     // An earlier life of the service may have left some.
     let mut may_have_lines = true;
     loop {
         // Before it is a member its state may be an old one.
         let state = latest.get().state.clone();
-        let wanted = lines(&state);
-        let is_idle = wanted.is_empty() && !may_have_lines;
+        let desired = lines(&state);
+        let is_idle = desired.is_empty() && !may_have_lines;
         if !is_idle && state.active_incarnation(api.me()) == Some(api.incarnation) {
-            let has_lines = !wanted.is_empty();
-            let problem = follow(&api, wanted).await;
-            if problem != said && !problem.is_empty() {
+            let has_lines = !desired.is_empty();
+            let problem = sync_hosts_file(&api, desired).await;
+            if problem != last_problem && !problem.is_empty() {
                 tracing::warn!("{problem}");
             }
             may_have_lines = has_lines || !problem.is_empty();
-            said = problem;
+            last_problem = problem;
         }
-        if let Ok(false) = timeout(LOOK_ANYWAY, latest.changed()).await {
+        if let Ok(false) = timeout(RESYNC_INTERVAL, latest.changed()).await {
             return;
         }
-        sleep(LOOK_AGAIN).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Says what keeps the file from being right; nothing when it is.
-async fn follow(api: &ClientApi, wanted: Vec<String>) -> String {
+async fn sync_hosts_file(api: &ClientApi, desired: Vec<String>) -> String {
     let cluster = api.settings.cluster.instance.clone();
-    match spawn_blocking(move || keep(Path::new(PATH), &cluster, &wanted)).await {
+    match spawn_blocking(move || update_file(Path::new(PATH), &cluster, &desired)).await {
         Ok(Err(error)) => format!("{PATH} cannot have the names of the cluster: {error}"),
         _ => String::new(),
     }
@@ -62,13 +62,13 @@ async fn follow(api: &ClientApi, wanted: Vec<String>) -> String {
 
 /// Takes the names of a cluster out of the file of this machine, which is no node of it any more.
 pub fn forget(cluster: &str) -> Result<()> {
-    keep(Path::new(PATH), cluster, &[])
+    update_file(Path::new(PATH), cluster, &[])
 }
 
 /// What the file is to have; nothing where that is not wanted.
 fn lines(state: &State) -> Vec<String> {
-    let is_wanted = state.version() >= Version::SECOND && state.name_server().hosts_file;
-    if is_wanted { state.known_names().iter().flat_map(lines_of).collect() } else { Vec::new() }
+    let is_enabled = state.version() >= Version::SECOND && state.name_server().hosts_file;
+    if is_enabled { state.known_names().iter().flat_map(lines_of).collect() } else { Vec::new() }
 }
 
 fn lines_of(known: &KnownName) -> Vec<String> {
@@ -92,22 +92,22 @@ fn is_host_name(name: &str) -> bool {
 }
 
 /// Writes the file if it has to be another one.
-fn keep(path: &Path, cluster: &str, wanted: &[String]) -> Result<()> {
+fn update_file(path: &Path, cluster: &str, desired: &[String]) -> Result<()> {
     // Behind a link is the file that others write, too.
     let path = match fs::canonicalize(path) {
-        Err(error) if error.kind() == ErrorKind::NotFound && wanted.is_empty() => return Ok(()),
+        Err(error) if error.kind() == ErrorKind::NotFound && desired.is_empty() => return Ok(()),
         path => path?,
     };
     let before = fs::read(&path)?;
-    let after = with_lines(&before, cluster, wanted);
+    let after = with_lines(&before, cluster, desired);
     if after == before { Ok(()) } else { replace(&path, &before, &after) }
 }
 
 /// The content with these lines of the cluster, where its lines were, or at the end.
-fn with_lines(before: &[u8], cluster: &str, wanted: &[String]) -> Vec<u8> {
-    let mark = format!("# quorate {cluster}");
-    let is_own = |line: &[u8]| line.trim_ascii_end().ends_with(mark.as_bytes());
-    let own: Vec<u8> = wanted.iter().flat_map(|line| format!("{line}\t{mark}\n").into_bytes()).collect();
+fn with_lines(before: &[u8], cluster: &str, desired: &[String]) -> Vec<u8> {
+    let marker = format!("# quorate {cluster}");
+    let is_own = |line: &[u8]| line.trim_ascii_end().ends_with(marker.as_bytes());
+    let own: Vec<u8> = desired.iter().flat_map(|line| format!("{line}\t{marker}\n").into_bytes()).collect();
     let (mut after, mut written) = (Vec::with_capacity(before.len() + own.len()), false);
     for line in before.split_inclusive(|byte| *byte == b'\n') {
         if !is_own(line) {
@@ -128,7 +128,9 @@ fn with_lines(before: &[u8], cluster: &str, wanted: &[String]) -> Vec<u8> {
 /// At once, so that no program reads half of it. A file that is mounted by itself, as in containers, cannot be replaced: it is written.
 fn replace(path: &Path, before: &[u8], after: &[u8]) -> Result<()> {
     let new = path.with_extension("quorate-new");
-    let Err(error) = write_like(path, &new, after).and_then(|()| fs::rename(&new, path)) else { return Ok(()) };
+    let Err(error) = write_with_metadata(path, &new, after).and_then(|()| fs::rename(&new, path)) else {
+        return Ok(());
+    };
     // It may not be there.
     drop(fs::remove_file(&new));
     match error.kind() {
@@ -151,15 +153,15 @@ fn overwrite(path: &Path, content: &[u8]) -> Result<()> {
 }
 
 /// A new file with the owner, the mode and the attributes of another one.
-fn write_like(old: &Path, new: &Path, content: &[u8]) -> Result<()> {
+fn write_with_metadata(old: &Path, new: &Path, content: &[u8]) -> Result<()> {
     drop(fs::remove_file(new));
     let old = File::open(old)?;
-    let facts = old.metadata()?;
+    let metadata = old.metadata()?;
     let mut file = File::options().write(true).create_new(true).mode(0o600).open(new)?;
     file.write_all(content)?;
-    fchown(&file, Some(Uid::from_raw(facts.uid())), Some(Gid::from_raw(facts.gid())))?;
+    fchown(&file, Some(Uid::from_raw(metadata.uid())), Some(Gid::from_raw(metadata.gid())))?;
     copy_attributes(&old, &file)?;
-    fchmod(&file, Mode::from_raw_mode(facts.mode()))?;
+    fchmod(&file, Mode::from_raw_mode(metadata.mode()))?;
     file.sync_all()
 }
 
@@ -173,9 +175,9 @@ fn copy_attributes(old: &File, new: &File) -> Result<()> {
     for name in names[..length].split(|byte| *byte == 0).filter(|name| !name.is_empty()) {
         let mut value = vec![0; ATTRIBUTE_BYTES_MAX];
         let length = fgetxattr(old, name, value.as_mut_slice())?;
-        let mut present = vec![0; ATTRIBUTE_BYTES_MAX];
+        let mut current = vec![0; ATTRIBUTE_BYTES_MAX];
         // The new file may have it already, and not every user may set it then.
-        let is_same = fgetxattr(new, name, present.as_mut_slice()).is_ok_and(|size| present[..size] == value[..length]);
+        let is_same = fgetxattr(new, name, current.as_mut_slice()).is_ok_and(|size| current[..size] == value[..length]);
         if !is_same {
             fsetxattr(new, name, &value[..length], XattrFlags::empty())?;
         }
@@ -194,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn only_names_and_addresses_get_into_a_line() {
+    fn lines_contain_only_valid_names_and_addresses() {
         let shop = known(
             &["shop.example.org", "SHOP", "shop", "two words", "a#b", "localhost", "x\ny"],
             &["10.0.0.80", "::1", "?"],
@@ -204,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_of_others_stay_as_they_are() {
+    fn unmanaged_lines_are_preserved() {
         let others = b"127.0.0.1 localhost\r\n\xff old # quorate\n10.0.0.9 db".as_slice();
         let line = |text: &str| vec![text.to_owned()];
         let with = with_lines(others, "a", &line("10.0.0.80\tshop"));
@@ -217,24 +219,24 @@ mod tests {
     }
 
     #[test]
-    fn the_file_keeps_its_mode_and_is_written_only_when_it_changes() {
-        let folder = tempfile::tempdir().unwrap();
-        let (file, link) = (folder.path().join("hosts"), folder.path().join("link"));
+    fn file_keeps_its_mode_and_is_written_only_on_change() {
+        let directory = tempfile::tempdir().unwrap();
+        let (file, link) = (directory.path().join("hosts"), directory.path().join("link"));
         fs::write(&file, "127.0.0.1 localhost\n").unwrap();
         fs::set_permissions(&file, fs::Permissions::from_mode(0o640)).unwrap();
         std::os::unix::fs::symlink(&file, &link).unwrap();
-        let wanted = ["10.0.0.80\tshop".to_owned()];
-        keep(&link, "a", &wanted).unwrap();
+        let desired = ["10.0.0.80\tshop".to_owned()];
+        update_file(&link, "a", &desired).unwrap();
         let written = fs::metadata(&file).unwrap();
         assert_eq!(written.mode() & 0o7777, 0o640);
         assert!(fs::symlink_metadata(&link).unwrap().is_symlink());
         assert_eq!(fs::read_to_string(&file).unwrap(), "127.0.0.1 localhost\n10.0.0.80\tshop\t# quorate a\n");
-        keep(&link, "a", &wanted).unwrap();
+        update_file(&link, "a", &desired).unwrap();
         assert_eq!(fs::metadata(&file).unwrap().ino(), written.ino());
-        keep(&link, "a", &[]).unwrap();
+        update_file(&link, "a", &[]).unwrap();
         assert_eq!(fs::read_to_string(&file).unwrap(), "127.0.0.1 localhost\n");
-        assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 2, "nothing is left beside it");
-        let nowhere = folder.path().join("none");
-        assert!(keep(&nowhere, "a", &[]).is_ok() && keep(&nowhere, "a", &wanted).is_err());
+        assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 2, "nothing is left beside it");
+        let nowhere = directory.path().join("none");
+        assert!(update_file(&nowhere, "a", &[]).is_ok() && update_file(&nowhere, "a", &desired).is_err());
     }
 }

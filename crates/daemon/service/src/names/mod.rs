@@ -3,6 +3,6 @@
 //!
 //! Never here: when a name is registered, and with which addresses. That is for its type, in the resource host.
 
+pub(crate) mod dns_cleanup;
+pub(crate) mod dns_server;
 pub(crate) mod hosts_file;
-pub(crate) mod removal;
-pub(crate) mod server;

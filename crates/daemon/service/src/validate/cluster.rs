@@ -1,27 +1,27 @@
 //! What only all nodes together show.
 
-use super::{Answer, finding};
+use super::{PeerReport, finding};
 use crate::api::node_name;
-use crate::published::Published;
+use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use model::{GroupId, NodeId, VoterId};
 use proto::client::Severity::{Error, Passed, Warning};
 use proto::client::{Finding, MachineFacts};
 
 /// Events and failback windows are dated by the leader's clock.
-const CLOCK_MS: u64 = 1_000;
+const CLOCK_SKEW_MAX_MS: u64 = 1_000;
 
-pub fn findings(published: &Published, me: NodeId, own: &MachineFacts, answers: &[Answer]) -> Vec<Finding> {
+pub fn findings(published: &PublishedState, me: NodeId, own: &MachineFacts, reports: &[PeerReport]) -> Vec<Finding> {
     let state = &published.state;
     let mut findings = Vec::new();
     for node in state.config().nodes.values().filter(|node| node.id != me) {
-        match answers.iter().find(|answer| answer.node == node.id) {
-            Some(answer) => compare(&node.name, own, answer, state.members().lease_ms, &mut findings),
+        match reports.iter().find(|report| report.node == node.id) {
+            Some(report) => compare(&node.name, own, report, state.members().lease_ms, &mut findings),
             None => findings.push(finding(Error, &node.name, "reachable", "it does not answer", "quorate node list")),
         }
     }
-    findings.push(votes(published));
-    findings.extend(state.groups_by_name().filter_map(|group| places(state, group.id)));
+    findings.push(check_votes(published));
+    findings.extend(state.groups_by_name().filter_map(|group| check_possible_owners(state, group.id)));
     findings.extend(super::leftovers::findings(state));
     if state.upgrade_target().is_some_and(|target| target.level > state.version().level) {
         let text = "every node can run a higher functional level";
@@ -30,15 +30,15 @@ pub fn findings(published: &Published, me: NodeId, own: &MachineFacts, answers: 
     findings
 }
 
-fn compare(node: &str, own: &MachineFacts, answer: &Answer, lease_ms: u64, findings: &mut Vec<Finding>) {
-    let Answer { facts, round_trip_ms, ahead_ms, .. } = answer;
+fn compare(node: &str, own: &MachineFacts, report: &PeerReport, lease_ms: u64, findings: &mut Vec<Finding>) {
+    let PeerReport { facts, round_trip_ms, ahead_ms, .. } = report;
     let text = format!("a question and its answer take {round_trip_ms} ms; a lease lasts {lease_ms} ms");
     let latency = if 4 * round_trip_ms > lease_ms { Warning } else { Passed };
     findings.push(finding(latency, node, "latency", text, ""));
     let direction = if *ahead_ms < 0 { "behind" } else { "ahead" };
-    let apart = ahead_ms.unsigned_abs();
-    findings.push(match apart > CLOCK_MS + round_trip_ms {
-        true => finding(Warning, node, "clock", format!("its clock is {apart} ms {direction}"), "timedatectl"),
+    let skew_ms = ahead_ms.unsigned_abs();
+    findings.push(match skew_ms > CLOCK_SKEW_MAX_MS + round_trip_ms {
+        true => finding(Warning, node, "clock", format!("its clock is {skew_ms} ms {direction}"), "timedatectl"),
         false => finding(Passed, node, "clock", "its clock agrees", ""),
     });
     if facts.zone_offset_s != own.zone_offset_s {
@@ -52,7 +52,7 @@ fn compare(node: &str, own: &MachineFacts, answer: &Answer, lease_ms: u64, findi
 }
 
 /// Whether any one node may be lost.
-fn votes(published: &Published) -> Finding {
+fn check_votes(published: &PublishedState) -> Finding {
     let (state, voters) = (&published.state, &published.status.voters);
     let second = voters.voters.iter().find_map(|voter| voter.second_of());
     let witness = usize::from(voters.voters.iter().any(|voter| voter.witness_place().is_some()));
@@ -85,15 +85,15 @@ fn votes(published: &Published) -> Finding {
 }
 
 /// A group that only one node may run is lost with it.
-fn places(state: &State, group: GroupId) -> Option<Finding> {
+fn check_possible_owners(state: &State, group: GroupId) -> Option<Finding> {
     let config = state.config();
     let group = config.groups.get(&group).filter(|group| !group.resources.is_empty() && config.nodes.len() > 1)?;
-    let able = state.possible_owners_of_group(group.id);
-    let text = match able.as_slice() {
+    let owners = state.possible_owners_of_group(group.id);
+    let text = match owners.as_slice() {
         [] => format!("no node may run all resources of group {}", group.name),
         [only] => format!("only {} may run group {}", node_name(state, *only), group.name),
         _ => return None,
     };
     let next = format!("quorate group allow {} NODE", model::shell_word(&group.name));
-    Some(finding(if able.is_empty() { Error } else { Warning }, "", "owners", text, &next))
+    Some(finding(if owners.is_empty() { Error } else { Warning }, "", "owners", text, &next))
 }

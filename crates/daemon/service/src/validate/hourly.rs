@@ -1,7 +1,7 @@
 //! Serious findings as health faults: made while they last, by the leader's service.
 
 use crate::api::ClientApi;
-use crate::peers::fresh_request_id;
+use crate::peers::new_request_id;
 use cluster_state::command::{ClusterCommand, Command};
 use model::health::HealthFault;
 use proto::client::{Finding, Severity, ValidateRequest};
@@ -21,7 +21,7 @@ pub async fn watch(api: ClientApi) {
         let found = api.validate(ValidateRequest::default()).await.findings;
         for command in changes(&found, &published.state.health_faults()) {
             // The next hour sees to what is not done.
-            drop(api.router.execute(fresh_request_id().into(), Command::Cluster(command).into()).await);
+            drop(api.router.execute(new_request_id().into(), Command::Cluster(command).into()).await);
         }
     }
 }
@@ -53,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn faults_come_with_what_is_serious_and_go_with_it() {
+    fn health_faults_follow_error_findings() {
         let found = [
             finding(Severity::Error, "n1", "disk space", "3 MB are free", "df -h"),
             finding(Severity::Warning, "n1", "memory", "it may be swapped out", ""),

@@ -2,7 +2,7 @@
 
 use super::finding;
 use cluster_state::State;
-use model::level::THIS_PROGRAM;
+use model::level::SUPPORTED_VERSIONS;
 use model::shell_word;
 use proto::client::{Finding, Severity};
 use resource_types::ocf::AgentName;
@@ -21,7 +21,7 @@ pub fn findings(state: &State) -> Vec<Finding> {
         let (text, next) = if is_unknown && state.private_sz(id, LEFTOVER).is_none_or(|word| word.is_empty()) {
             let text = format!("it is not known what {type_name} leaves on a lost node: none, service or exclusive");
             (text, format!("quorate resource-type set {} --private {LEFTOVER}=exclusive", shell_word(type_name)))
-        } else if is_exclusive(THIS_PROGRAM.highest) && !is_exclusive(state.version()) {
+        } else if is_exclusive(SUPPORTED_VERSIONS.highest) && !is_exclusive(state.version()) {
             let text = format!("at this functional level, {name} may start while a silent node still has it");
             (text, "quorate cluster upgrade".to_owned())
         } else {

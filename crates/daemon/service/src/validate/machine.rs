@@ -1,14 +1,14 @@
 //! What one machine offers to its node.
 
-use super::watchdog::watchdog;
+use super::watchdog::check_watchdog;
 use super::{facts, finding};
 use crate::api::node_name;
-use crate::listen::warnings;
-use crate::names::server;
-use crate::path_size;
-use crate::published::Published;
+use crate::heartbeat::mtu_probe;
+use crate::names::dns_server;
+use crate::runtime::published_state::PublishedState;
+use crate::server::warnings;
 use crate::settings::Settings;
-use crate::witness::Witnesses;
+use crate::witness::WitnessStores;
 use cluster_state::State;
 use dns::{NameServer, Zone};
 use model::{Guid, VoterId};
@@ -20,18 +20,18 @@ use std::io::{Result, Write};
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
-use witness::Place;
+use witness::WitnessStore;
 
 /// Syncs whose middle one counts: a disk may be busy for a moment.
-const SYNCS: usize = 9;
+const SYNC_SAMPLES: usize = 9;
 /// As much as a short command of the log.
 const SYNC_BYTES: usize = 4_096;
 /// The log and two snapshots of a large cluster.
-const FREE_BYTES_MIN: u64 = 1 << 30;
-const FREE_BYTES_LEAST: u64 = 100 << 20;
-const NAME_SERVER_PATIENCE: Duration = Duration::from_secs(2);
+const FREE_BYTES_WARNING: u64 = 1 << 30;
+const FREE_BYTES_ERROR: u64 = 100 << 20;
+const NAME_SERVER_TIMEOUT: Duration = Duration::from_secs(2);
 /// Where no cluster says how long a lease is: its default.
-const LEASE_MS: u64 = 1_000;
+const DEFAULT_LEASE_MS: u64 = 1_000;
 
 /// A machine with what its service was told.
 #[derive(Clone)]
@@ -46,13 +46,13 @@ pub struct Machine {
     /// From which address, and of which cluster, the others are asked whether large packets arrive.
     pub from: Option<(IpAddr, Guid)>,
     /// The witness that votes, and what leads to its record.
-    pub witness: Option<(VoterId, Witnesses, State)>,
+    pub witness: Option<(VoterId, WitnessStores, State)>,
     /// Where Network Names are registered.
     pub name_server: Option<std::result::Result<NameServer, String>>,
 }
 
 impl Machine {
-    pub fn of(settings: &Settings, published: &Published, witnesses: &Witnesses) -> Machine {
+    pub fn of(settings: &Settings, published: &PublishedState, witnesses: &WitnessStores) -> Machine {
         let state = &published.state;
         let witness = published.status.voters.voters.iter().find(|voter| voter.witness_place().is_some());
         let others = state.node_addresses().into_iter().filter(|(node, _)| node.0 != settings.node_id);
@@ -63,7 +63,7 @@ impl Machine {
             warnings: warnings(settings, state),
             others: others.map(|(node, address)| (node_name(state, node), address)).collect(),
             witness: witness.map(|voter| (*voter, witnesses.clone(), state.clone())),
-            name_server: server::of_cluster(witnesses.vault(), state).transpose(),
+            name_server: dns_server::configured(witnesses.vault(), state).transpose(),
             from: settings.cluster.instance.parse().ok().map(|instance| (settings.peer_listen.ip(), instance)),
         }
     }
@@ -71,39 +71,49 @@ impl Machine {
     /// One that is no node yet.
     pub fn unconfigured(name: String, state_dir: PathBuf) -> Machine {
         let (warnings, others) = (Vec::new(), Vec::new());
-        Machine { name, state_dir, lease_ms: LEASE_MS, warnings, others, from: None, witness: None, name_server: None }
+        Machine {
+            name,
+            state_dir,
+            lease_ms: DEFAULT_LEASE_MS,
+            warnings,
+            others,
+            from: None,
+            witness: None,
+            name_server: None,
+        }
     }
 
-    pub async fn examine(&self, only_facts: bool) -> ValidateReply {
+    pub async fn validate(&self, only_facts: bool) -> ValidateReply {
         if only_facts {
             return ValidateReply { findings: Vec::new(), machine: Some(facts()) };
         }
         let machine = self.clone();
-        let local = tokio::task::spawn_blocking(move || machine.look()).await;
+        let local = tokio::task::spawn_blocking(move || machine.run_blocking_checks()).await;
         let mut findings = local.unwrap_or_default();
-        findings.extend(self.paths().await);
+        findings.extend(self.check_path_mtu().await);
         findings.extend(self.witness().await);
         findings.extend(self.name_server().await);
         ValidateReply { findings, machine: Some(facts()) }
     }
 
-    fn look(&self) -> Vec<Finding> {
-        let mut findings = vec![self.sync_time(), self.free_space(), self.cgroups(), self.memory()];
-        findings.extend(watchdog(&self.name));
+    fn run_blocking_checks(&self) -> Vec<Finding> {
+        let mut findings =
+            vec![self.check_sync_latency(), self.check_free_space(), self.check_cgroups(), self.check_memory_lock()];
+        findings.extend(check_watchdog(&self.name));
         findings.extend(self.warnings.iter().map(|text| finding(Warning, &self.name, "listening", text, "")));
-        findings.extend(self.others.iter().filter_map(|(node, address)| self.address_of(node, address)));
+        findings.extend(self.others.iter().filter_map(|(node, address)| self.check_name_resolution(node, address)));
         findings
     }
 
     /// Only who reaches it can go on alone.
     async fn witness(&self) -> Option<Finding> {
         let (voter, witnesses, state) = self.witness.as_ref()?;
-        let (check, place) = ("witness", witnesses.place(state, *voter)?);
+        let (check, place) = ("witness", witnesses.store_of(state, *voter)?);
         let timed_read = move || {
             let mut place = place?;
             place.check_exclusive_create()?;
-            let begun = Instant::now();
-            Ok(place.read()?.map(|_| begun.elapsed().as_millis() as u64))
+            let started_at = Instant::now();
+            Ok(place.read()?.map(|_| started_at.elapsed().as_millis() as u64))
         };
         let text = match witnesses.call(voter.storage, timed_read).await {
             Ok(Some(ms)) => {
@@ -119,15 +129,15 @@ impl Machine {
 
     /// Every node may be the next that registers a name.
     async fn name_server(&self) -> Option<Finding> {
-        let looked = match self.name_server.clone()? {
-            Ok(server) => match Zone::of(&server) {
-                Ok(zone) => zone.with_patience(NAME_SERVER_PATIENCE).look().await.map_err(|error| error.message),
+        let result = match self.name_server.clone()? {
+            Ok(server) => match Zone::new(&server) {
+                Ok(zone) => zone.with_timeout(NAME_SERVER_TIMEOUT).check().await.map_err(|error| error.message),
                 Err(error) => Err(error.message),
             },
             Err(why) => Err(why),
         };
         let (check, next) = ("name server", "quorate network dns test");
-        Some(match looked {
+        Some(match result {
             Ok(()) => finding(Passed, &self.name, check, "the name server answers, and has the zone", ""),
             Err(why) => {
                 finding(Warning, &self.name, check, format!("names cannot be registered from here: {why}"), next)
@@ -135,7 +145,7 @@ impl Machine {
         })
     }
 
-    fn sync_time(&self) -> Finding {
+    fn check_sync_latency(&self) -> Finding {
         let check = "disk sync";
         match median_sync(&self.state_dir) {
             Err(error) => {
@@ -147,8 +157,8 @@ impl Machine {
                 let text = format!("a write is durable in {ms:.1} ms; a lease lasts {} ms", self.lease_ms);
                 // Every change waits for it, and a leader that waits too long is replaced.
                 let (severity, next) = match time.as_millis() as u64 {
-                    late if 2 * late > self.lease_ms => (Error, "iostat -x 1"),
-                    late if 10 * late > self.lease_ms => (Warning, "iostat -x 1"),
+                    sync_ms if 2 * sync_ms > self.lease_ms => (Error, "iostat -x 1"),
+                    sync_ms if 10 * sync_ms > self.lease_ms => (Warning, "iostat -x 1"),
                     _ => (Passed, ""),
                 };
                 finding(severity, &self.name, check, text, next)
@@ -156,7 +166,7 @@ impl Machine {
         }
     }
 
-    fn free_space(&self) -> Finding {
+    fn check_free_space(&self) -> Finding {
         let check = "disk space";
         match statvfs(&self.state_dir) {
             Err(error) => finding(Error, &self.name, check, format!("{}: {error}", self.state_dir.display()), "df -h"),
@@ -164,15 +174,15 @@ impl Machine {
                 let free = space.f_bavail * space.f_frsize;
                 let text = format!("{} MB are free in {}", free >> 20, self.state_dir.display());
                 match free {
-                    0..FREE_BYTES_LEAST => finding(Error, &self.name, check, text, "df -h"),
-                    FREE_BYTES_LEAST..FREE_BYTES_MIN => finding(Warning, &self.name, check, text, "df -h"),
+                    0..FREE_BYTES_ERROR => finding(Error, &self.name, check, text, "df -h"),
+                    FREE_BYTES_ERROR..FREE_BYTES_WARNING => finding(Warning, &self.name, check, text, "df -h"),
                     _ => finding(Passed, &self.name, check, text, ""),
                 }
             }
         }
     }
 
-    fn cgroups(&self) -> Finding {
+    fn check_cgroups(&self) -> Finding {
         match resource_host::check_cgroups() {
             Ok(()) => finding(Passed, &self.name, "cgroups", "what a resource starts is ended as a whole", ""),
             Err(error) => {
@@ -182,15 +192,15 @@ impl Machine {
         }
     }
 
-    fn memory(&self) -> Finding {
-        if resource_host::urgent::lock_memory() {
+    fn check_memory_lock(&self) -> Finding {
+        if resource_host::realtime::lock_memory() {
             return finding(Passed, &self.name, "memory", "the service is never swapped out", "");
         }
         let text = "memory cannot be locked: under pressure the service may be swapped out and lose its lease";
         finding(Warning, &self.name, "memory", text, "systemctl show quorate -p LimitMEMLOCK")
     }
 
-    fn address_of(&self, node: &str, address: &str) -> Option<Finding> {
+    fn check_name_resolution(&self, node: &str, address: &str) -> Option<Finding> {
         if address.parse::<SocketAddr>().is_ok() {
             return None;
         }
@@ -202,11 +212,11 @@ impl Machine {
         Some(finding(Error, &self.name, "names", text, "getent hosts NAME"))
     }
 
-    async fn paths(&self) -> Vec<Finding> {
+    async fn check_path_mtu(&self) -> Vec<Finding> {
         let Some((from, instance)) = self.from else { return Vec::new() };
         let mut findings = Vec::new();
         for (node, address) in &self.others {
-            if let Ok(Some(size)) = path_size::look(address, from, instance).await {
+            if let Ok(Some(size)) = mtu_probe::probe_mtu(address, from, instance).await {
                 let text = format!(
                     "packets of {size} bytes do not arrive at {node}, small ones do: set the same MTU everywhere"
                 );
@@ -217,24 +227,24 @@ impl Machine {
     }
 }
 
-fn median_sync(folder: &Path) -> Result<Duration> {
-    let path = folder.join("validate.tmp");
-    let tried = try_syncs(&path);
+fn median_sync(directory: &Path) -> Result<Duration> {
+    let path = directory.join("validate.tmp");
+    let result = measure_syncs(&path);
     drop(std::fs::remove_file(path));
-    tried
+    result
 }
 
-fn try_syncs(path: &Path) -> Result<Duration> {
+fn measure_syncs(path: &Path) -> Result<Duration> {
     let mut file = File::create(path)?;
     let mut times = Vec::new();
-    for _ in 0..SYNCS {
-        let begun = Instant::now();
+    for _ in 0..SYNC_SAMPLES {
+        let started_at = Instant::now();
         file.write_all(&[0; SYNC_BYTES])?;
         file.sync_data()?;
-        times.push(begun.elapsed());
+        times.push(started_at.elapsed());
     }
     times.sort();
-    Ok(times[SYNCS / 2])
+    Ok(times[SYNC_SAMPLES / 2])
 }
 
 #[cfg(test)]
@@ -242,19 +252,19 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_machine_is_looked_at_and_nothing_of_it_is_left() {
+    async fn validation_reports_findings_and_leaves_no_files() {
         let dir = tempfile::tempdir().expect("a folder");
         let machine = Machine {
             warnings: vec!["it listens".into()],
             others: vec![("n2".into(), "no port".into()), ("n3".into(), "127.0.0.1:1".into())],
             ..Machine::unconfigured("n1".into(), dir.path().into())
         };
-        let findings = machine.examine(false).await.findings;
+        let findings = machine.validate(false).await.findings;
         let of = |check: &str| findings.iter().find(|finding| finding.check == check).map(|it| it.severity());
         assert!(of("disk sync").is_some() && of("disk space").is_some() && of("memory").is_some());
         assert_eq!((of("listening"), of("names"), of("path size")), (Some(Warning), Some(Error), None));
         assert_eq!(std::fs::read_dir(dir.path()).expect("it is there").count(), 0);
         let nowhere = Machine::unconfigured("n1".into(), dir.path().join("none"));
-        assert_eq!(nowhere.sync_time().severity(), Error);
+        assert_eq!(nowhere.check_sync_latency().severity(), Error);
     }
 }

@@ -13,8 +13,8 @@ pub use hourly::watch;
 pub use machine::Machine;
 
 use crate::api::ClientApi;
-use crate::clock::{boot_time, system_zone_offset_s, wall_time};
-use crate::foresight;
+use crate::system::clock::{boot_time, system_zone_offset_s, wall_time};
+use crate::tasks::planner;
 use model::{BootTime, NodeId};
 use proto::client::{Finding, MachineFacts, Severity, ValidateReply, ValidateRequest};
 use std::sync::Arc;
@@ -23,13 +23,13 @@ use tokio::sync::Mutex;
 use tokio::time::timeout;
 
 /// For the answer of another machine, which tries its disk and the paths to all nodes.
-const PATIENCE: Duration = Duration::from_secs(15);
+const PEER_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Each look writes to every disk, so frequent calls share one.
-const RECENT_MS: u64 = 60_000;
+const CACHE_TTL_MS: u64 = 60_000;
 
 /// What was found last.
-pub type Recent = Arc<Mutex<Option<(BootTime, ValidateReply)>>>;
+pub type ValidationCache = Arc<Mutex<Option<(BootTime, ValidateReply)>>>;
 
 /// A result; `next` may be empty.
 pub fn finding(severity: Severity, node: &str, check: &str, text: impl Into<String>, next: &str) -> Finding {
@@ -38,7 +38,7 @@ pub fn finding(severity: Severity, node: &str, check: &str, text: impl Into<Stri
 }
 
 /// What another node said of its machine, and when.
-struct Answer {
+struct PeerReport {
     node: NodeId,
     facts: MachineFacts,
     /// From the question to the answer, without the time for the checks.
@@ -49,71 +49,71 @@ struct Answer {
 
 impl ClientApi {
     /// One look for all who ask at the same time. It goes on when they do not wait for it.
-    pub async fn validate_recently(&self) -> ValidateReply {
+    pub async fn validate_cached(&self) -> ValidateReply {
         let api = self.clone();
-        let looked = tokio::spawn(async move {
-            let mut last = api.validated.lock().await;
-            if let Some((_, reply)) = last.as_ref().filter(|(at, _)| boot_time() < at.plus_ms(RECENT_MS)) {
+        let task = tokio::spawn(async move {
+            let mut last = api.last_validation.lock().await;
+            if let Some((_, reply)) = last.as_ref().filter(|(at, _)| boot_time() < at.plus_ms(CACHE_TTL_MS)) {
                 return reply.clone();
             }
-            let reply = api.look(ValidateRequest::default()).await;
+            let reply = api.run_validation(ValidateRequest::default()).await;
             *last = Some((boot_time(), reply.clone()));
             reply
         });
-        self.with_losses(looked.await.unwrap_or_default()).await
+        self.with_losses(task.await.unwrap_or_default()).await
     }
 
-    pub async fn validate(&self, asked: ValidateRequest) -> ValidateReply {
-        if asked.alone {
-            return self.look(asked).await;
+    pub async fn validate(&self, request: ValidateRequest) -> ValidateReply {
+        if request.alone {
+            return self.run_validation(request).await;
         }
         // Not in the frequent validation: each of these logs in to a controller.
-        let (mut found, agents) = tokio::join!(self.look(asked), crate::power::validate(self));
-        found.findings.extend(agents);
-        self.with_losses(found).await
+        let (mut reply, agents) = tokio::join!(self.run_validation(request), crate::power_fencing::validate(self));
+        reply.findings.extend(agents);
+        self.with_losses(reply).await
     }
 
     /// What the loss of a node would stop is always told of now: nodes come and groups move while a look counts.
     async fn with_losses(&self, mut reply: ValidateReply) -> ValidateReply {
         let published = self.router.latest.get();
         let losses = self.foresight.losses(&published.state).await;
-        reply.findings.extend(foresight::findings(&published.state, &losses));
+        reply.findings.extend(planner::findings(&published.state, &losses));
         reply
     }
 
-    async fn look(&self, asked: ValidateRequest) -> ValidateReply {
+    async fn run_validation(&self, request: ValidateRequest) -> ValidateReply {
         let published = self.router.latest.get();
         let machine = Machine::of(&self.settings, &published, &self.witnesses);
-        let mut reply = machine.examine(asked.only_facts).await;
-        if asked.alone {
+        let mut reply = machine.validate(request.only_facts).await;
+        if request.alone {
             return reply;
         }
-        let mut questions = Vec::new();
+        let mut tasks = Vec::new();
         for node in published.state.config().nodes.keys().copied().filter(|node| *node != self.me()) {
             let forwarder = self.router.forwarder.clone();
-            questions.push(tokio::spawn(async move {
-                let ask = |findings: bool| {
-                    let asked = ValidateRequest { alone: true, only_facts: !findings, recent: false };
+            tasks.push(tokio::spawn(async move {
+                let query = |findings: bool| {
+                    let request = ValidateRequest { alone: true, only_facts: !findings, recent: false };
                     let forwarder = forwarder.clone();
-                    async move { timeout(PATIENCE, forwarder.validate(node, asked)).await.ok()?.ok() }
+                    async move { timeout(PEER_TIMEOUT, forwarder.validate(node, request)).await.ok()?.ok() }
                 };
                 // The clock is compared with the shorter question.
                 let (before, wall) = (boot_time(), wall_time());
-                let facts = ask(false).await?.machine?;
+                let facts = query(false).await?.machine?;
                 let round_trip_ms = boot_time().since_ns(before) / 1_000_000;
                 let ahead_ms = facts.wall_ms as i64 - (wall.0 + round_trip_ms / 2) as i64;
-                Some((Answer { node, facts, round_trip_ms, ahead_ms }, ask(true).await?.findings))
+                Some((PeerReport { node, facts, round_trip_ms, ahead_ms }, query(true).await?.findings))
             }));
         }
-        let mut answers = Vec::new();
-        for question in questions {
-            if let Ok(Some((answer, findings))) = question.await {
-                answers.push(answer);
+        let mut reports = Vec::new();
+        for task in tasks {
+            if let Ok(Some((report, findings))) = task.await {
+                reports.push(report);
                 reply.findings.extend(findings);
             }
         }
         let own = reply.machine.clone().unwrap_or_default();
-        reply.findings.extend(cluster::findings(&published, self.me(), &own, &answers));
+        reply.findings.extend(cluster::findings(&published, self.me(), &own, &reports));
         reply
     }
 }

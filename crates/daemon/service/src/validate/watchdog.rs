@@ -6,21 +6,22 @@ use proto::client::Severity::{Error, Passed};
 use resource_host::WATCHDOG;
 use std::path::Path;
 
-const CLASS: &str = "/sys/class/watchdog";
+const SYSFS_CLASS: &str = "/sys/class/watchdog";
 
 /// `None` where none is named.
-pub fn watchdog(node: &str) -> Option<Finding> {
+pub fn check_watchdog(node: &str) -> Option<Finding> {
     let path = std::env::var_os(WATCHDOG).filter(|path| !path.is_empty())?;
-    Some(look(node, Path::new(&path), Path::new(CLASS)))
+    Some(check_device(node, Path::new(&path), Path::new(SYSFS_CLASS)))
 }
 
-fn look(node: &str, device: &Path, class: &Path) -> Finding {
+fn check_device(node: &str, device: &Path, class: &Path) -> Finding {
     let (check, name) = ("watchdog", device.file_name().unwrap_or_default());
     // The first one has two names.
     let name = if name == "watchdog" { "watchdog0".as_ref() } else { name };
-    let fact = |file: &str| std::fs::read_to_string(class.join(name).join(file)).map(|text| text.trim().to_owned());
+    let attribute =
+        |file: &str| std::fs::read_to_string(class.join(name).join(file)).map(|text| text.trim().to_owned());
     let shown = device.display();
-    match (fact("state").as_deref(), fact("timeout")) {
+    match (attribute("state").as_deref(), attribute("timeout")) {
         (Ok("active"), Ok(seconds)) => finding(
             Passed,
             node,
@@ -38,9 +39,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_watchdog_that_counts_is_good() {
+    fn only_an_active_watchdog_passes() {
         let class = tempfile::tempdir().expect("a folder");
-        let severity = |device: &str| look("n1", Path::new(device), class.path()).severity();
+        let severity = |device: &str| check_device("n1", Path::new(device), class.path()).severity();
         assert_eq!(severity("/dev/watchdog"), Error);
         let own = class.path().join("watchdog0");
         std::fs::create_dir(&own).expect("made");

@@ -1,6 +1,6 @@
 //! The node's own secret: a file beside its state that no other user may read.
 
-use super::sealing::{derive, random};
+use super::crypto::{derive, random};
 use model::{Guid, NodeKeys, Pass, PublicKey};
 use ring::signature::{Ed25519KeyPair, KeyPair};
 use std::fs::{File, OpenOptions};
@@ -9,10 +9,10 @@ use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::Path;
 use x25519_dalek::{PublicKey as SealingKey, StaticSecret};
 
-pub(crate) const NAME: &str = "node.key";
-const BYTES: usize = 32;
+pub(crate) const KEY_FILE_NAME: &str = "node.key";
+const SECRET_BYTES: usize = 32;
 /// Mode bits that let other users do something with the file.
-const OTHERS: u32 = 0o077;
+const GROUP_OTHER_BITS: u32 = 0o077;
 
 /// What both of the node's keys are made of.
 pub struct NodeSecret {
@@ -20,8 +20,8 @@ pub struct NodeSecret {
     keys: NodeKeys,
 }
 
-impl From<[u8; BYTES]> for NodeSecret {
-    fn from(bytes: [u8; BYTES]) -> NodeSecret {
+impl From<[u8; SECRET_BYTES]> for NodeSecret {
+    fn from(bytes: [u8; SECRET_BYTES]) -> NodeSecret {
         let sealing = StaticSecret::from(bytes);
         let pair = Ed25519KeyPair::from_seed_unchecked(&signing_seed(&sealing)).expect("any 32 bytes are a key");
         let signing = pair.public_key().as_ref().try_into().expect("a key has 32 bytes");
@@ -32,7 +32,7 @@ impl From<[u8; BYTES]> for NodeSecret {
 
 impl NodeSecret {
     /// One that is forgotten with the process.
-    pub fn passing() -> NodeSecret {
+    pub fn ephemeral() -> NodeSecret {
         NodeSecret::from(random())
     }
 
@@ -55,12 +55,12 @@ impl NodeSecret {
     }
 
     /// By which this node knows the visitors of its web page again.
-    pub fn of_visitors(&self) -> [u8; 32] {
+    pub fn web_session_key(&self) -> [u8; 32] {
         derive(self.sealing.as_bytes(), &[], b"quorate web page")
     }
 
     /// A key that only this node and the one with that key can work out. Nothing for a key that has no other half.
-    pub fn share(&self, with: &PublicKey, salt: &[u8], purpose: &[u8]) -> Option<[u8; 32]> {
+    pub fn derive_shared_key(&self, with: &PublicKey, salt: &[u8], purpose: &[u8]) -> Option<[u8; 32]> {
         let shared = self.sealing.diffie_hellman(&SealingKey::from(*with));
         shared.was_contributory().then(|| derive(shared.as_bytes(), &[salt], purpose))
     }
@@ -71,42 +71,42 @@ fn signing_seed(secret: &StaticSecret) -> [u8; 32] {
 }
 
 /// The secret that is there, or a new one. One that others may read is refused: it is no secret.
-pub fn load_or_make(folder: &Path) -> Result<NodeSecret> {
-    let path = folder.join(NAME);
+pub fn load_or_create(directory: &Path) -> Result<NodeSecret> {
+    let path = directory.join(KEY_FILE_NAME);
     match OpenOptions::new().read(true).custom_flags(rustix::fs::OFlags::NOFOLLOW.bits().cast_signed()).open(&path) {
         Ok(file) => load(&path, file),
-        Err(error) if error.kind() == ErrorKind::NotFound => make(folder, &path),
-        Err(error) => Err(named(&path, &error)),
+        Err(error) if error.kind() == ErrorKind::NotFound => create(directory, &path),
+        Err(error) => Err(with_path(&path, &error)),
     }
 }
 
 fn load(path: &Path, mut file: File) -> Result<NodeSecret> {
     let mode = file.metadata()?.mode();
-    if mode & OTHERS != 0 {
+    if mode & GROUP_OTHER_BITS != 0 {
         let reason = format!("{} may be used by others (mode {:o}); chmod 600", path.display(), mode & 0o7777);
         return Err(Error::new(ErrorKind::PermissionDenied, reason));
     }
     let mut bytes = Vec::new();
-    file.read_to_end(&mut bytes).map_err(|error| named(path, &error))?;
-    let bytes: [u8; BYTES] = bytes.try_into().map_err(|_| {
-        let reason = format!("{} is not a key of {BYTES} bytes", path.display());
+    file.read_to_end(&mut bytes).map_err(|error| with_path(path, &error))?;
+    let bytes: [u8; SECRET_BYTES] = bytes.try_into().map_err(|_| {
+        let reason = format!("{} is not a key of {SECRET_BYTES} bytes", path.display());
         Error::new(ErrorKind::InvalidData, reason)
     })?;
     Ok(NodeSecret::from(bytes))
 }
 
 /// Under another name first, so that there is a whole key or none.
-fn make(folder: &Path, path: &Path) -> Result<NodeSecret> {
-    let secret: [u8; BYTES] = random();
-    let new = folder.join(format!("{NAME}.new"));
+fn create(directory: &Path, path: &Path) -> Result<NodeSecret> {
+    let secret: [u8; SECRET_BYTES] = random();
+    let new = directory.join(format!("{KEY_FILE_NAME}.new"));
     let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&new)?;
-    file.write_all(&secret).and_then(|()| file.sync_all()).map_err(|error| named(&new, &error))?;
-    std::fs::rename(&new, path).map_err(|error| named(path, &error))?;
-    File::open(folder)?.sync_all()?;
+    file.write_all(&secret).and_then(|()| file.sync_all()).map_err(|error| with_path(&new, &error))?;
+    std::fs::rename(&new, path).map_err(|error| with_path(path, &error))?;
+    File::open(directory)?.sync_all()?;
     Ok(NodeSecret::from(secret))
 }
 
-fn named(path: &Path, error: &Error) -> Error {
+fn with_path(path: &Path, error: &Error) -> Error {
     Error::new(error.kind(), format!("{}: {error}", path.display()))
 }
 
@@ -116,17 +116,17 @@ mod tests {
     use std::os::unix::fs::PermissionsExt;
 
     #[test]
-    fn a_key_is_made_once_and_nobody_else_may_read_it() {
+    fn key_file_is_created_once_and_must_be_private() {
         let dir = tempfile::tempdir().expect("a folder");
-        let folder = dir.path();
-        let first = load_or_make(folder).expect("made").keys();
-        let path = folder.join(NAME);
+        let directory = dir.path();
+        let first = load_or_create(directory).expect("made").keys();
+        let path = directory.join(KEY_FILE_NAME);
         assert_eq!(std::fs::metadata(&path).expect("there").mode() & 0o777, 0o600);
-        assert_eq!(load_or_make(folder).expect("loaded").keys(), first);
+        assert_eq!(load_or_create(directory).expect("loaded").keys(), first);
         std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o640)).expect("set");
-        assert!(load_or_make(folder).is_err_and(|error| error.kind() == ErrorKind::PermissionDenied));
+        assert!(load_or_create(directory).is_err_and(|error| error.kind() == ErrorKind::PermissionDenied));
         std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600)).expect("set");
         std::fs::write(&path, [1; 31]).expect("written");
-        assert!(load_or_make(folder).is_err_and(|error| error.kind() == ErrorKind::InvalidData));
+        assert!(load_or_create(directory).is_err_and(|error| error.kind() == ErrorKind::InvalidData));
     }
 }

@@ -5,29 +5,29 @@
 //!
 //! Never here: decisions about the cluster, and the network.
 
+mod crypto;
 pub(crate) mod key_file;
-mod sealing;
 
+pub use crypto::random;
 pub use key_file::NodeSecret;
-pub use sealing::random;
 
 use crate::api::Router;
-use crate::peers::fresh_request_id;
+use crate::peers::new_request_id;
 use ::api::sealed;
 use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::command::{LogCommand, VaultCommand};
+use crypto::{Container, Key, WrapContext};
 use model::hive::join;
 use model::{Guid, NodeId, Refusal, ResourceId, Value, Version, Win32Code};
-use sealing::{Container, Key, WrapContext};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 /// Between two looks at what there is to wrap.
-const LOOK_AGAIN: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How often a generation is proposed in competition with other nodes.
-const ROTATIONS: usize = 5;
+const ROTATION_ATTEMPTS: usize = 5;
 /// Where a resource's containers are, below its key.
 const CONTAINERS: &str = "Cryptography";
 const SALT: &str = "Salt";
@@ -39,19 +39,19 @@ pub struct Vault {
     secret: Result<Arc<NodeSecret>, String>,
     router: Router,
     /// Generations that were opened.
-    opened: Mutex<BTreeMap<u32, Key>>,
+    unwrapped: Mutex<BTreeMap<u32, Key>>,
 }
 
 /// A container that a caller names.
 #[derive(Clone, Copy)]
-pub struct Named<'a> {
+pub struct ContainerRef<'a> {
     /// Name or id of the resource.
     pub resource: &'a str,
     pub container: &'a str,
 }
 
 /// A new generation of the cluster's key.
-pub struct Rotated {
+pub struct KeyRotation {
     pub generation: u32,
     /// Names of the nodes that can open it, and of those that will be given it when they are there.
     pub holders: Vec<String>,
@@ -61,29 +61,29 @@ pub struct Rotated {
 impl Vault {
     /// Without a secret nothing is encrypted here, and requests for it are told why.
     pub fn new(me: NodeId, instance: Guid, secret: Result<Arc<NodeSecret>, String>, router: Router) -> Arc<Vault> {
-        Arc::new(Vault { me, instance, secret, router, opened: Mutex::default() })
+        Arc::new(Vault { me, instance, secret, router, unwrapped: Mutex::default() })
     }
 
     /// Tells the cluster this node's public keys, and wraps what other nodes lack; until the service ends.
-    pub async fn keep(self: Arc<Self>) {
+    pub async fn run(self: Arc<Self>) {
         let mut latest = self.router.latest.clone();
         loop {
             let state = latest.get().state.clone();
             if state.config().nodes.contains_key(&self.me)
-                && let Err(refusal) = self.look(&state).await
+                && let Err(refusal) = self.distribute_keys(&state).await
             {
                 tracing::debug!(%refusal, "keys could not be handed on; it is tried again");
             }
-            tokio::time::sleep(LOOK_AGAIN).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
             if !latest.changed().await {
                 return;
             }
         }
     }
 
-    async fn look(&self, state: &State) -> Result<(), Refusal> {
+    async fn distribute_keys(&self, state: &State) -> Result<(), Refusal> {
         let Ok(secret) = &self.secret else { return Ok(()) };
-        if self.tell_own_key(state, secret).await? {
+        if self.publish_own_keys(state, secret).await? {
             return Ok(());
         }
         for generation in 1..=state.key_generation() {
@@ -97,7 +97,7 @@ impl Vault {
             for node in state.config().nodes.keys().copied().filter(|node| !holds(node)) {
                 let Some(public) = state.node_key(node) else { continue };
                 let key = self.key(state, generation)?;
-                let Some(wrap) = sealing::wrap(&key, &public, self.context(generation, node)) else { continue };
+                let Some(wrap) = crypto::wrap(&key, &public, self.context(generation, node)) else { continue };
                 let wrap = Bytes::copy_from_slice(&wrap);
                 self.execute(VaultCommand::Wrap { generation, node, public, wrap }).await?;
             }
@@ -106,7 +106,7 @@ impl Vault {
     }
 
     /// Has the cluster know this node's public keys. Whether it had to be told.
-    async fn tell_own_key(&self, state: &State, secret: &NodeSecret) -> Result<bool, Refusal> {
+    async fn publish_own_keys(&self, state: &State, secret: &NodeSecret) -> Result<bool, Refusal> {
         let (node, keys) = (self.me, secret.keys());
         let public = Bytes::copy_from_slice(&keys.sealing);
         let command = if state.version() >= Version::SECOND {
@@ -122,43 +122,49 @@ impl Vault {
     }
 
     /// Refuses ERROR_RESOURCE_NOT_FOUND, ERROR_FILE_NOT_FOUND without the container, and ERROR_CLUSTER_NODE_NOT_READY.
-    pub async fn encrypt(&self, named: Named<'_>, data: &[u8]) -> Result<Vec<u8>, Refusal> {
+    pub async fn encrypt(&self, reference: ContainerRef<'_>, data: &[u8]) -> Result<Vec<u8>, Refusal> {
         let mut state = self.router.read().await?.state.clone();
-        let (name, salt) = container(&state, named)?;
+        let (name, salt) = resolve_container(&state, reference)?;
         if state.key_generation() == 0 {
             self.rotate_after(0).await?;
             state = self.router.read().await?.state.clone();
         }
         let generation = state.key_generation();
         let key = self.key(&state, generation)?;
-        Ok(sealing::seal(&key, generation, &Container { salt: &salt, name: &name }, data))
+        Ok(crypto::seal(&key, generation, &Container { salt: &salt, name: &name }, data))
     }
 
     /// As [`Vault::encrypt`]; what is damaged, or of another container, is ERROR_INVALID_DATA.
-    pub async fn decrypt(&self, named: Named<'_>, sealed: &[u8]) -> Result<Vec<u8>, Refusal> {
+    pub async fn decrypt(&self, reference: ContainerRef<'_>, sealed: &[u8]) -> Result<Vec<u8>, Refusal> {
         let state = self.router.read().await?.state.clone();
-        self.open(&state, named, sealed)
+        self.decrypt_with_state(&state, reference, sealed)
     }
 
-    fn open(&self, state: &State, named: Named<'_>, sealed: &[u8]) -> Result<Vec<u8>, Refusal> {
-        let (name, salt) = container(state, named)?;
-        let generation = sealing::generation_of(sealed).filter(|generation| *generation <= state.key_generation());
-        let generation = generation.filter(|generation| *generation > 0).ok_or_else(damaged)?;
+    fn decrypt_with_state(
+        &self,
+        state: &State,
+        reference: ContainerRef<'_>,
+        sealed: &[u8],
+    ) -> Result<Vec<u8>, Refusal> {
+        let (name, salt) = resolve_container(state, reference)?;
+        let generation = crypto::generation_of(sealed).filter(|generation| *generation <= state.key_generation());
+        let generation = generation.filter(|generation| *generation > 0).ok_or_else(invalid_ciphertext)?;
         let key = self.key(state, generation)?;
-        sealing::open(&key, &Container { salt: &salt, name: &name }, sealed).ok_or_else(damaged)
+        crypto::open(&key, &Container { salt: &salt, name: &name }, sealed).ok_or_else(invalid_ciphertext)
     }
 
     /// A private text of a resource, which the cluster may have encrypted ([`api::sealed`]). Works without a quorum, because
     /// what keeps a cluster alive has to open then.
-    pub fn open_text(&self, state: &State, resource: ResourceId, text: &str) -> Result<String, Refusal> {
+    pub fn decrypt_text(&self, state: &State, resource: ResourceId, text: &str) -> Result<String, Refusal> {
         let Some(data) = sealed::from_text(text) else { return Ok(text.to_owned()) };
         let resource = resource.to_string();
-        let opened = self.open(state, Named { resource: &resource, container: sealed::CONTAINER }, &data)?;
-        String::from_utf8(opened).map_err(|_| damaged())
+        let plaintext =
+            self.decrypt_with_state(state, ContainerRef { resource: &resource, container: sealed::CONTAINER }, &data)?;
+        String::from_utf8(plaintext).map_err(|_| invalid_ciphertext())
     }
 
     /// From now on the cluster encrypts with another key; what was encrypted before opens still.
-    pub async fn rotate(&self) -> Result<Rotated, Refusal> {
+    pub async fn rotate(&self) -> Result<KeyRotation, Refusal> {
         let before = self.router.read().await?.state.key_generation();
         self.rotate_after(before).await?;
         let state = self.router.read_after_change().await?.state.clone();
@@ -168,23 +174,23 @@ impl Vault {
         let names = |nodes: Vec<&Arc<cluster_state::config::NodeConfig>>| {
             nodes.into_iter().map(|node| node.name.clone()).collect()
         };
-        Ok(Rotated { generation, holders: names(holders), missing: names(missing) })
+        Ok(KeyRotation { generation, holders: names(holders), missing: names(missing) })
     }
 
     /// Makes a new generation, unless another node has made one since `before`.
     async fn rotate_after(&self, before: u32) -> Result<(), Refusal> {
         let mut refused = None;
-        for _ in 0..ROTATIONS {
+        for _ in 0..ROTATION_ATTEMPTS {
             let state = self.router.read().await?.state.clone();
             if state.key_generation() > before {
                 return Ok(());
             }
-            if self.tell_own_key(&state, self.secret()?).await? {
+            if self.publish_own_keys(&state, self.secret()?).await? {
                 continue;
             }
-            let (key, generation): (Key, u32) = (sealing::random(), before + 1);
+            let (key, generation): (Key, u32) = (crypto::random(), before + 1);
             let wraps = state.config().nodes.keys().filter_map(|node| {
-                let wrap = sealing::wrap(&key, &state.node_key(*node)?, self.context(generation, *node))?;
+                let wrap = crypto::wrap(&key, &state.node_key(*node)?, self.context(generation, *node))?;
                 Some((*node, Bytes::copy_from_slice(&wrap)))
             });
             let wraps = wraps.collect();
@@ -198,14 +204,14 @@ impl Vault {
 
     /// A generation of the cluster's key, opened with this node's own.
     fn key(&self, state: &State, generation: u32) -> Result<Key, Refusal> {
-        let mut opened = self.opened.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(key) = opened.get(&generation) {
+        let mut unwrapped = self.unwrapped.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(key) = unwrapped.get(&generation) {
             return Ok(*key);
         }
         let wrapped = state.wrapped_key(generation, self.me).ok_or_else(|| not_ready(generation))?;
-        let key = sealing::unwrap(&wrapped, self.secret()?.sealing(), self.context(generation, self.me));
+        let key = crypto::unwrap(&wrapped, self.secret()?.sealing(), self.context(generation, self.me));
         let key = key.ok_or_else(|| not_ready(generation))?;
-        opened.insert(generation, key);
+        unwrapped.insert(generation, key);
         Ok(key)
     }
 
@@ -221,24 +227,25 @@ impl Vault {
     }
 
     async fn execute(&self, command: VaultCommand) -> Result<(), Refusal> {
-        self.router.execute(fresh_request_id().into(), LogCommand::Vault(command)).await.map(|_| ())
+        self.router.execute(new_request_id().into(), LogCommand::Vault(command)).await.map(|_| ())
     }
 }
 
 /// The name that a container's data is bound to, and the salt of its key.
-fn container(state: &State, named: Named<'_>) -> Result<(String, Bytes), Refusal> {
-    let id = state.resolve_resource(named.resource)?;
-    let path = join(&join(&join("Resources", &id.to_string()), CONTAINERS), named.container);
+fn resolve_container(state: &State, reference: ContainerRef<'_>) -> Result<(String, Bytes), Refusal> {
+    let id = state.resolve_resource(reference.resource)?;
+    let path = join(&join(&join("Resources", &id.to_string()), CONTAINERS), reference.container);
     match state.hive().value(&path, SALT) {
-        Some(Value::Binary(salt)) => Ok((format!("{id}\\{}", model::fold::fold(named.container)), salt.clone())),
+        Some(Value::Binary(salt)) => Ok((format!("{id}\\{}", model::fold::fold(reference.container)), salt.clone())),
         _ => {
-            let message = format!("The resource \"{}\" has no key container \"{}\"", named.resource, named.container);
+            let message =
+                format!("The resource \"{}\" has no key container \"{}\"", reference.resource, reference.container);
             Err(Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, message))
         }
     }
 }
 
-fn damaged() -> Refusal {
+fn invalid_ciphertext() -> Refusal {
     Refusal::new(Win32Code::ERROR_INVALID_DATA, "This was not encrypted for this container, or it was changed since")
 }
 
@@ -251,11 +258,11 @@ fn not_ready(generation: u32) -> Refusal {
 pub(crate) fn rewrap(state: &State, me: NodeId, secret: &NodeSecret, old: Guid, new: Guid) -> Vec<(u32, Bytes)> {
     let context = |instance, generation| WrapContext { instance, generation, node: me.0 };
     let generations = 1..=state.key_generation();
-    let again = generations.filter_map(|generation| {
+    let rewrapped = generations.filter_map(|generation| {
         let wrapped = state.wrapped_key(generation, me)?;
-        let key = sealing::unwrap(&wrapped, secret.sealing(), context(old, generation))?;
-        let wrapped = sealing::wrap(&key, &secret.keys().sealing, context(new, generation))?;
+        let key = crypto::unwrap(&wrapped, secret.sealing(), context(old, generation))?;
+        let wrapped = crypto::wrap(&key, &secret.keys().sealing, context(new, generation))?;
         Some((generation, Bytes::copy_from_slice(&wrapped)))
     });
-    again.collect()
+    rewrapped.collect()
 }

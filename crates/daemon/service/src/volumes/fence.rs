@@ -2,7 +2,7 @@
 //! and that its locks are free. So what ran on that node may start elsewhere at once.
 
 use super::Volumes;
-use super::attached::blocking;
+use super::mount::blocking;
 use cluster_state::State;
 use model::{Incarnation, NodeId};
 use resource_types::member_name;
@@ -14,7 +14,7 @@ use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
 /// After the kernel has refused it.
-const TRY_AGAIN: Duration = Duration::from_millis(200);
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
 /// A life of a node.
 type Member = (NodeId, Incarnation);
@@ -29,7 +29,7 @@ pub(super) struct Fence {
 #[derive(Default)]
 struct Admitted {
     members: BTreeSet<Member>,
-    carried: Vec<(Member, JoinHandle<()>)>,
+    relays: Vec<(Member, JoinHandle<()>)>,
 }
 
 impl Fence {
@@ -39,12 +39,12 @@ impl Fence {
     }
 
     /// Carries on for as long as the member is one; false when it is none.
-    pub(super) fn admit(&self, member: Member, carrying: impl Future<Output = ()> + Send + 'static) -> bool {
+    pub(super) fn admit(&self, member: Member, relay: impl Future<Output = ()> + Send + 'static) -> bool {
         let mut admitted = self.admitted();
-        admitted.carried.retain(|(_, task)| !task.is_finished());
+        admitted.relays.retain(|(_, task)| !task.is_finished());
         let is_member = admitted.members.contains(&member);
         if is_member {
-            admitted.carried.push((member, tokio::spawn(carrying)));
+            admitted.relays.push((member, tokio::spawn(relay)));
         }
         is_member
     }
@@ -52,12 +52,12 @@ impl Fence {
     /// From now on these alone. Answers what was carried for others, and whether there were others.
     fn replace(&self, members: BTreeSet<Member>) -> (Vec<JoinHandle<()>>, bool) {
         let mut admitted = self.admitted();
-        let has_lost = admitted.members.is_empty() || !admitted.members.is_subset(&members);
-        let carried = std::mem::take(&mut admitted.carried);
-        let (stay, gone) = carried.into_iter().partition(|(member, _)| members.contains(member));
-        admitted.carried = stay;
+        let needs_expiry = admitted.members.is_empty() || !admitted.members.is_subset(&members);
+        let relays = std::mem::take(&mut admitted.relays);
+        let (retained, removed) = relays.into_iter().partition(|(member, _)| members.contains(member));
+        admitted.relays = retained;
         admitted.members = members;
-        (gone.into_iter().map(|(_, task)| task).collect(), has_lost)
+        (removed.into_iter().map(|(_, task)| task).collect(), needs_expiry)
     }
 
     /// No panic leaves it half changed.
@@ -68,19 +68,19 @@ impl Fence {
 
 impl Volumes {
     /// As long as this service runs.
-    pub(super) async fn keep_fence(&self) {
+    pub(super) async fn run_fencing(&self) {
         let mut latest = self.api.router.latest.clone();
         loop {
             let published = latest.get();
             let members = members(&published.state);
-            let (gone, has_lost) = self.fence.replace(members.clone());
-            for task in gone {
+            let (removed, needs_expiry) = self.fence.replace(members.clone());
+            for task in removed {
                 task.abort();
                 // Ended or aborted: nothing of it reaches a server any more.
                 drop(task.await);
             }
-            while has_lost && !self.expire_others(&published.state, &members).await {
-                sleep(TRY_AGAIN).await;
+            while needs_expiry && !self.expire_others(&published.state, &members).await {
+                sleep(RETRY_INTERVAL).await;
             }
             self.fence.reached.send_replace(published.state.index());
             if !latest.changed().await {
@@ -91,7 +91,7 @@ impl Volumes {
 
     /// What they have said already is done or refused when this ends.
     async fn expire_others(&self, state: &State, members: &BTreeSet<Member>) -> bool {
-        let names: Vec<String> = members.iter().map(|(node, life)| member_name(*node, *life)).collect();
+        let names: Vec<String> = members.iter().map(|(node, incarnation)| member_name(*node, *incarnation)).collect();
         for volume in state.shared_volumes() {
             let (place, names) = (self.place(volume.resource), names.clone());
             if let Err(error) = blocking(move || shared_volume::expire_others(&place, &names)).await {
@@ -112,16 +112,16 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn who_is_no_member_is_cut_off_and_not_let_in() {
+    async fn fence_disconnects_and_rejects_non_members() {
         let fence = Fence::default();
-        let member = |node, life| (NodeId(node), Incarnation(life));
+        let member = |node, incarnation| (NodeId(node), Incarnation(incarnation));
         assert!(!fence.admit(member(1, 1), std::future::pending()));
         fence.replace(BTreeSet::from([member(1, 1), member(2, 1)]));
         assert!(fence.admit(member(1, 1), std::future::pending()) && fence.admit(member(2, 1), std::future::pending()));
-        let (gone, has_lost) = fence.replace(BTreeSet::from([member(1, 2), member(2, 1)]));
-        assert_eq!((gone.len(), has_lost), (1, true));
+        let (removed, needs_expiry) = fence.replace(BTreeSet::from([member(1, 2), member(2, 1)]));
+        assert_eq!((removed.len(), needs_expiry), (1, true));
         assert!(!fence.admit(member(1, 1), async {}) && fence.admit(member(1, 2), async {}));
-        let (gone, has_lost) = fence.replace(BTreeSet::from([member(1, 2), member(2, 1), member(3, 1)]));
-        assert_eq!((gone.len(), has_lost), (0, false));
+        let (removed, needs_expiry) = fence.replace(BTreeSet::from([member(1, 2), member(2, 1), member(3, 1)]));
+        assert_eq!((removed.len(), needs_expiry), (0, false));
     }
 }

@@ -4,23 +4,23 @@
 //! Nothing is decided here: the state says which volumes there are, which nodes serve them, and which are members. How that comes together is in
 //! docs/decisions/0023-shared-volumes.md.
 
-mod attached;
-mod carrier;
+mod coordinator;
 mod fence;
-mod served;
-mod view;
+mod mount;
+mod relay;
+mod status;
 
 use crate::api::ClientApi;
-use crate::peers::fresh_request_id;
-use attached::Attached;
+use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::MemberCommand;
 use fence::Fence;
-use model::name::cut;
+use model::name::truncate;
 use model::{ResourceId, Version};
+use mount::VolumeMount;
 use peer_proto::peer::VolumeFrame;
-use resource_types::{member_name, volume_place};
-use shared_volume::Place;
+use resource_types::{member_name, volume_directory};
+use shared_volume::VolumeDir;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -30,7 +30,7 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 
 /// Between two looks at a state that changes.
-const LOOK_AGAIN: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// Characters of a reason why a volume is missing.
 const REASON_MAX: usize = 200;
 
@@ -52,46 +52,49 @@ impl Volumes {
     /// Kept for as long as the service runs.
     pub fn start(api: ClientApi, runtime: &Runtime) -> Volumes {
         let volumes = Volumes::new(api);
-        runtime.spawn(volumes.clone().keep());
+        runtime.spawn(volumes.clone().run());
         volumes
     }
 
-    async fn keep(self) {
-        tokio::join!(self.keep_fence(), self.keep_attached(), self.tell_cluster());
+    async fn run(self) {
+        tokio::join!(self.run_fencing(), self.reconcile_mounts(), self.report_missing());
     }
 
     /// What the state wants this node to have, and nothing else.
-    async fn keep_attached(&self) {
+    async fn reconcile_mounts(&self) {
         let mut latest = self.api.router.latest.clone();
-        let mut attached: BTreeMap<ResourceId, Attached> = BTreeMap::new();
+        let mut mounts: BTreeMap<ResourceId, VolumeMount> = BTreeMap::new();
         loop {
-            let wanted = self.wanted(&latest.get().state);
-            let gone: Vec<ResourceId> =
-                attached.iter().filter(|(id, has)| wanted.get(id) != Some(&has.folder)).map(|(id, _)| *id).collect();
+            let desired = self.desired_mounts(&latest.get().state);
+            let gone: Vec<ResourceId> = mounts
+                .iter()
+                .filter(|(id, mount)| desired.get(id) != Some(&mount.directory))
+                .map(|(id, _)| *id)
+                .collect();
             for id in gone {
-                if let Some(attached) = attached.remove(&id) {
-                    attached.end().await;
+                if let Some(mounts) = mounts.remove(&id) {
+                    mounts.stop().await;
                 }
-                self.tell_missing(id, None);
+                self.set_missing(id, None);
             }
-            for (id, folder) in wanted {
-                attached.entry(id).or_insert_with(|| Attached::begin(self, id, folder));
+            for (id, directory) in desired {
+                mounts.entry(id).or_insert_with(|| VolumeMount::start(self, id, directory));
             }
             if !latest.changed().await {
                 return;
             }
-            sleep(LOOK_AGAIN).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
-    fn wanted(&self, state: &State) -> BTreeMap<ResourceId, PathBuf> {
+    fn desired_mounts(&self, state: &State) -> BTreeMap<ResourceId, PathBuf> {
         let is_member = state.active_incarnation(self.api.me()) == Some(self.api.incarnation);
         let volumes = state.shared_volumes().into_iter().filter(|volume| is_member && !volume.in_maintenance);
         volumes.map(|volume| (volume.resource, Path::new(shared_volume::ROOT).join(volume.name))).collect()
     }
 
-    fn place(&self, resource: ResourceId) -> Place {
-        Place::new(volume_place(&self.api.settings.state_dir, resource))
+    fn place(&self, resource: ResourceId) -> VolumeDir {
+        VolumeDir::new(volume_directory(&self.api.settings.state_dir, resource))
     }
 
     /// As the servers of volumes know this life of the node.
@@ -100,8 +103,8 @@ impl Volumes {
     }
 
     /// Said in the log when it is news.
-    fn tell_missing(&self, volume: ResourceId, why: Option<String>) {
-        let why = why.map(|why| cut(&why, REASON_MAX));
+    fn set_missing(&self, volume: ResourceId, why: Option<String>) {
+        let why = why.map(|why| truncate(&why, REASON_MAX));
         self.api.missing_volumes.send_if_modified(|missing| match why {
             _ if missing.get(&volume) == why.as_ref() => false,
             Some(why) => {
@@ -114,21 +117,22 @@ impl Volumes {
     }
 
     /// What this node does not have, until the state shows it.
-    async fn tell_cluster(&self) {
+    async fn report_missing(&self) {
         let (me, incarnation) = (self.api.me(), self.api.incarnation);
         let (mut latest, mut missing) = (self.api.router.latest.clone(), self.api.missing_volumes.subscribe());
         loop {
             let state = latest.get().state.clone();
             let is_member = state.active_incarnation(me) == Some(incarnation) && state.version() >= Version::SECOND;
-            let mut now = missing.borrow_and_update().clone();
-            now.retain(|volume, _| state.is_shared_volume(*volume));
-            if is_member && *state.missing_volumes(me) != now {
-                let said = MemberCommand::MissingVolumes { node: me, incarnation, missing: now.into_iter().collect() };
+            let mut current = missing.borrow_and_update().clone();
+            current.retain(|volume, _| state.is_shared_volume(*volume));
+            if is_member && *state.missing_volumes(me) != current {
+                let command =
+                    MemberCommand::MissingVolumes { node: me, incarnation, missing: current.into_iter().collect() };
                 // One that is not taken is said again.
-                drop(self.api.router.execute(fresh_request_id().into(), said.into()).await);
+                drop(self.api.router.execute(new_request_id().into(), command.into()).await);
             }
             tokio::select! {
-                goes_on = latest.changed() => if !goes_on { return },
+                is_running = latest.changed() => if !is_running { return },
                 Ok(()) = missing.changed() => {}
             }
         }

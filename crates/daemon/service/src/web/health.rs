@@ -1,12 +1,12 @@
 //! Whether a load balancer is to use this node: status 200 or 503.
 
 use crate::api::ClientApi;
-use crate::clock::boot_time;
-use crate::published::Published;
+use crate::runtime::published_state::PublishedState;
+use crate::system::clock::boot_time;
 use model::{BootTime, GroupState, Incarnation, NodeId};
 
 /// What this node is sure of by itself.
-struct Standing {
+struct LeaseStatus {
     me: NodeId,
     incarnation: Incarnation,
     lease_until: BootTime,
@@ -14,26 +14,31 @@ struct Standing {
 }
 
 /// It is a member, and may run what it runs.
-pub fn of_node(api: &ClientApi) -> Result<String, String> {
+pub fn check_node(api: &ClientApi) -> Result<String, String> {
     let published = api.router.latest.get();
-    standing(api).check(&published).map(|()| format!("{} is well", api.settings.node_name))
+    lease_status(api).check(&published).map(|()| format!("{} is well", api.settings.node_name))
 }
 
 /// The group is online, and here.
-pub fn of_group(api: &ClientApi, group: &str) -> Result<String, String> {
+pub fn check_group(api: &ClientApi, group: &str) -> Result<String, String> {
     let published = api.router.latest.get();
-    standing(api).check(&published)?;
-    let here = standing(api).has(&published, group)?;
-    Ok(format!("{here} is online on {}", api.settings.node_name))
+    lease_status(api).check(&published)?;
+    let name = lease_status(api).check_online_here(&published, group)?;
+    Ok(format!("{name} is online on {}", api.settings.node_name))
 }
 
-fn standing(api: &ClientApi) -> Standing {
-    Standing { me: api.me(), incarnation: api.incarnation, lease_until: api.contacts.lease_until(), now: boot_time() }
+fn lease_status(api: &ClientApi) -> LeaseStatus {
+    LeaseStatus {
+        me: api.me(),
+        incarnation: api.incarnation,
+        lease_until: api.contacts.lease_until(),
+        now: boot_time(),
+    }
 }
 
-impl Standing {
-    fn check(&self, published: &Published) -> Result<(), String> {
-        let Published { state, status, .. } = published;
+impl LeaseStatus {
+    fn check(&self, published: &PublishedState) -> Result<(), String> {
+        let PublishedState { state, status, .. } = published;
         if state.active_incarnation(self.me) != Some(self.incarnation) {
             Err("this node is not a member of the cluster now".into())
         } else if self.lease_until <= self.now {
@@ -46,14 +51,14 @@ impl Standing {
     }
 
     /// The name of the group.
-    fn has(&self, published: &Published, group: &str) -> Result<String, String> {
+    fn check_online_here(&self, published: &PublishedState, group: &str) -> Result<String, String> {
         let state = &published.state;
         let id = state.resolve_group(group).map_err(|refused| refused.message.to_string())?;
         let name = crate::api::group_name(state, id);
         let is_here = state.group_runtime(id).is_some_and(|runtime| runtime.owner == self.me);
         match state.group_state(id) {
             GroupState::Online if is_here => Ok(name),
-            now if is_here => Err(format!("{name} is {now}")),
+            group_state if is_here => Err(format!("{name} is {group_state}")),
             _ => Err(format!("{name} is on another node")),
         }
     }
@@ -65,38 +70,42 @@ mod tests {
     use cluster_state::command::{Command, GroupCommand};
     use consensus::io::Status;
     use model::{GroupId, Guid, VoterId};
-    use state_fixture::{done, joined};
+    use state_fixture::{apply_ok, joined};
 
     #[test]
-    fn only_a_member_with_a_lease_and_a_leader_is_well() {
+    fn node_is_healthy_only_with_membership_lease_and_leader() {
         let leader = Some(VoterId { node: NodeId(1), storage: 1 });
-        let published = |leader| Published {
+        let published = |leader| PublishedState {
             state: joined(2),
             status: Status { leader, ..Status::default() },
             handing_over: false,
         };
         let at = |ms| BootTime(0).plus_ms(ms);
-        let standing =
-            |node| Standing { me: NodeId(node), incarnation: Incarnation(2), lease_until: at(10), now: at(9) };
-        assert_eq!(standing(2).check(&published(leader)), Ok(()));
-        assert!(standing(2).check(&published(None)).is_err());
-        assert!(standing(1).check(&published(leader)).is_err(), "that is an earlier life");
-        assert!(Standing { now: at(10), ..standing(2) }.check(&published(leader)).is_err());
+        let lease_status =
+            |node| LeaseStatus { me: NodeId(node), incarnation: Incarnation(2), lease_until: at(10), now: at(9) };
+        assert_eq!(lease_status(2).check(&published(leader)), Ok(()));
+        assert!(lease_status(2).check(&published(None)).is_err());
+        assert!(lease_status(1).check(&published(leader)).is_err(), "that is an earlier life");
+        assert!(LeaseStatus { now: at(10), ..lease_status(2) }.check(&published(leader)).is_err());
     }
 
     #[test]
-    fn a_group_is_where_it_is_online() {
+    fn group_is_healthy_only_where_it_is_online() {
         let mut state = joined(2);
         let (id, owner) = (GroupId(Guid([7; 16])), NodeId(2));
-        done(&mut state, Command::Group(GroupCommand::Create { id, name: "Web".into(), group_type: 9999, owner }));
-        let published = Published { state, status: Status::default(), handing_over: false };
-        let asked = |node, group: &str| {
-            let standing =
-                Standing { me: NodeId(node), incarnation: Incarnation(1), lease_until: BootTime(0), now: BootTime(0) };
-            standing.has(&published, group).unwrap_or_else(|why| why)
+        apply_ok(&mut state, Command::Group(GroupCommand::Create { id, name: "Web".into(), group_type: 9999, owner }));
+        let published = PublishedState { state, status: Status::default(), handing_over: false };
+        let check = |node, group: &str| {
+            let lease_status = LeaseStatus {
+                me: NodeId(node),
+                incarnation: Incarnation(1),
+                lease_until: BootTime(0),
+                now: BootTime(0),
+            };
+            lease_status.check_online_here(&published, group).unwrap_or_else(|why| why)
         };
-        assert_eq!(asked(2, "web"), "Web is Offline");
-        assert_eq!(asked(1, "Web"), "Web is on another node");
-        assert!(asked(1, "Wab").contains("Wab"));
+        assert_eq!(check(2, "web"), "Web is Offline");
+        assert_eq!(check(1, "Web"), "Web is on another node");
+        assert!(check(1, "Wab").contains("Wab"));
     }
 }

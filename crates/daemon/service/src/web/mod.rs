@@ -3,16 +3,16 @@
 //!
 //! A service without its port runs as well as with it, so nothing here ends it.
 
+mod auth;
 mod health;
-mod page;
-mod visitors;
+mod sessions;
 
-pub use page::{Page, Visit, Web};
+pub use auth::{Page, Web, WebSession};
 
+use crate::access::local_connector::LocalConnector;
 use crate::api::ClientApi;
-use crate::clock::boot_time;
-use crate::entrance::Entrance;
-use crate::metrics::{self, Whose};
+use crate::metrics::{self, MetricsScope};
+use crate::system::clock::boot_time;
 use axum::Router;
 use axum::extract::{Path, RawQuery, State};
 use axum::http::StatusCode;
@@ -34,130 +34,134 @@ use tokio::time::sleep;
 use tower::ServiceExt;
 
 /// Further connections wait. Each open page keeps one.
-const CONNECTIONS: usize = 256;
+const CONNECTIONS_MAX: usize = 256;
 /// A connection on which no request has come within this time is closed.
-const SILENCE_LIMIT: Duration = Duration::from_secs(60);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 /// While another program has the port.
-const LISTEN_AGAIN: Duration = Duration::from_secs(10);
+const BIND_RETRY_INTERVAL: Duration = Duration::from_secs(10);
 /// When the system cannot take another connection.
-const ACCEPT_AGAIN: Duration = Duration::from_millis(100);
+const ACCEPT_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// However many scrape, a page is made once in this time.
-const PAGE_LIFE_MS: u64 = 1_000;
+const METRICS_CACHE_TTL_MS: u64 = 1_000;
 
 /// Where this process serves, once it does.
-static SERVED_AT: OnceLock<SocketAddr> = OnceLock::new();
+static LISTEN_ADDRESS: OnceLock<SocketAddr> = OnceLock::new();
 
-pub fn served_at() -> Option<SocketAddr> {
-    SERVED_AT.get().copied()
+pub fn listen_address() -> Option<SocketAddr> {
+    LISTEN_ADDRESS.get().copied()
 }
 
 /// As long as the service runs.
-pub async fn serve(api: ClientApi, entrance: Entrance) {
+pub async fn serve(api: ClientApi, entrance: LocalConnector) {
     let Some(address) = api.settings.web_address() else { return };
     let listener = listen(address).await;
-    let (routes, places) = (routes(api, entrance), Arc::new(Semaphore::new(CONNECTIONS)));
-    while let Ok(place) = places.clone().acquire_owned().await {
+    let (routes, permits) = (routes(api, entrance), Arc::new(Semaphore::new(CONNECTIONS_MAX)));
+    while let Ok(permit) = permits.clone().acquire_owned().await {
         match listener.accept().await {
-            Ok((stream, from)) => drop(tokio::spawn(answer(stream, Peer(from), routes.clone(), place))),
+            Ok((stream, from)) => {
+                drop(tokio::spawn(serve_connection(stream, RemoteAddr(from), routes.clone(), permit)))
+            }
             Err(error) => {
                 tracing::warn!("a connection to {address} cannot be taken in: {error}");
-                sleep(ACCEPT_AGAIN).await;
+                sleep(ACCEPT_RETRY_INTERVAL).await;
             }
         }
     }
 }
 
 async fn listen(address: SocketAddr) -> TcpListener {
-    let mut said = false;
+    let mut warned = false;
     loop {
         match TcpListener::bind(address).await {
             Ok(listener) => {
                 if let Ok(address) = listener.local_addr() {
-                    SERVED_AT.get_or_init(|| address);
+                    LISTEN_ADDRESS.get_or_init(|| address);
                     tracing::info!("metrics are served at http://{address}/metrics, and the web page: quorate web");
                 }
                 return listener;
             }
-            Err(error) if !said => {
+            Err(error) if !warned => {
                 tracing::warn!(
                     "there are no metrics and no web page yet, because the service cannot listen on {address}: {error}; web_listen in the settings sets another port"
                 );
-                said = true;
+                warned = true;
             }
             Err(_) => {}
         }
-        sleep(LISTEN_AGAIN).await;
+        sleep(BIND_RETRY_INTERVAL).await;
     }
 }
 
 /// Where a request comes from.
 #[derive(Clone, Copy)]
-struct Peer(SocketAddr);
+struct RemoteAddr(SocketAddr);
 
-async fn answer(stream: TcpStream, from: Peer, routes: Router, place: OwnedSemaphorePermit) {
+async fn serve_connection(stream: TcpStream, from: RemoteAddr, routes: Router, permit: OwnedSemaphorePermit) {
     let routes = routes.map_request(move |mut request: http::Request<Incoming>| {
         request.extensions_mut().insert(from);
         request
     });
     let mut server = http1::Builder::new();
-    server.timer(TokioTimer::new()).header_read_timeout(SILENCE_LIMIT);
+    server.timer(TokioTimer::new()).header_read_timeout(IDLE_TIMEOUT);
     // A client that has gone needs no answer.
     drop(server.serve_connection(TokioIo::new(stream), TowerToHyperService::new(routes)).await);
-    drop(place);
+    drop(permit);
 }
 
 #[derive(Clone)]
-struct Served {
+struct HttpState {
     api: ClientApi,
     /// Of all, and of this node's own.
-    pages: Arc<[Mutex<Option<Scraped>>; 2]>,
+    pages: Arc<[Mutex<Option<CachedMetrics>>; 2]>,
 }
 
 /// The latest one.
-struct Scraped {
-    made: BootTime,
+struct CachedMetrics {
+    rendered_at: BootTime,
     text: Bytes,
 }
 
-fn routes(api: ClientApi, entrance: Entrance) -> Router {
-    let page = page::routes(&api, entrance);
-    let served = Served { api, pages: Arc::default() };
+fn routes(api: ClientApi, entrance: LocalConnector) -> Router {
+    let page = auth::routes(&api, entrance);
+    let state = HttpState { api, pages: Arc::default() };
     let router = Router::new()
         .route("/metrics", get(metrics_page))
         .route("/health", get(node_health))
         .route("/health/{group}", get(group_health));
-    router.with_state(served).merge(page)
+    router.with_state(state).merge(page)
 }
 
 /// `/metrics?own` leaves out groups and resources of other nodes.
-async fn metrics_page(State(served): State<Served>, RawQuery(query): RawQuery) -> Response {
+async fn metrics_page(State(state): State<HttpState>, RawQuery(query): RawQuery) -> Response {
     let is_own = query.is_some_and(|query| query.split('&').any(|word| word == "own" || word == "own=1"));
-    let mut page = served.pages[usize::from(is_own)].lock().await;
-    let fresh =
-        page.as_ref().filter(|page| boot_time() < page.made.plus_ms(PAGE_LIFE_MS)).map(|page| page.text.clone());
+    let mut page = state.pages[usize::from(is_own)].lock().await;
+    let fresh = page
+        .as_ref()
+        .filter(|page| boot_time() < page.rendered_at.plus_ms(METRICS_CACHE_TTL_MS))
+        .map(|page| page.text.clone());
     let text = match fresh {
         Some(text) => text,
         None => {
-            let api = served.api.clone();
-            let whose = if is_own { Whose::Own(api.me()) } else { Whose::All };
-            let made = tokio::task::spawn_blocking(move || metrics::page(&api, whose)).await;
-            let Ok(text) = made.map(Bytes::from) else { return StatusCode::INTERNAL_SERVER_ERROR.into_response() };
-            *page = Some(Scraped { made: boot_time(), text: text.clone() });
+            let api = state.api.clone();
+            let scope = if is_own { MetricsScope::Own(api.me()) } else { MetricsScope::All };
+            let rendered = tokio::task::spawn_blocking(move || metrics::page(&api, scope)).await;
+            let Ok(text) = rendered.map(Bytes::from) else { return StatusCode::INTERNAL_SERVER_ERROR.into_response() };
+            *page = Some(CachedMetrics { rendered_at: boot_time(), text: text.clone() });
             text
         }
     };
     ([(CONTENT_TYPE, metrics::CONTENT_TYPE)], text).into_response()
 }
 
-async fn node_health(State(served): State<Served>) -> Response {
-    said(health::of_node(&served.api))
+async fn node_health(State(state): State<HttpState>) -> Response {
+    health_response(health::check_node(&state.api))
 }
 
-async fn group_health(State(served): State<Served>, Path(group): Path<String>) -> Response {
-    said(health::of_group(&served.api, &group))
+async fn group_health(State(state): State<HttpState>, Path(group): Path<String>) -> Response {
+    health_response(health::check_group(&state.api, &group))
 }
 
-fn said(health: Result<String, String>) -> Response {
+fn health_response(health: Result<String, String>) -> Response {
     match health {
         Ok(text) => (StatusCode::OK, text + "\n").into_response(),
         Err(text) => (StatusCode::SERVICE_UNAVAILABLE, text + "\n").into_response(),

@@ -1,57 +1,57 @@
 //! Makes the calls to witnesses that the log asks for, and brings the answers to the event loop, which waits for none of them.
 
-use super::Witnesses;
+use super::WitnessStores;
 use super::confirm::confirm;
 use crate::api::Router;
 use cluster_state::State;
-use consensus::io::{WitnessAnswer, WitnessCall, WitnessStep};
+use consensus::io::{WitnessCall, WitnessRequest, WitnessResponse};
 use model::{NodeId, VoterId};
 use node::Input;
 use peer_proto::peer::FindWitnessRequest;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
-use witness::{AnyPlace, PlaceError, perform};
+use witness::{AnyWitnessStore, WitnessStoreError, execute};
 
 #[derive(Clone)]
 pub struct WitnessCaller {
     me: NodeId,
-    witnesses: Witnesses,
+    witnesses: WitnessStores,
     router: Router,
     /// What was logged last about each witness that fails.
     problems: Arc<Mutex<BTreeMap<VoterId, String>>>,
 }
 
 impl WitnessCaller {
-    pub fn new(me: NodeId, witnesses: Witnesses, router: Router) -> WitnessCaller {
+    pub fn new(me: NodeId, witnesses: WitnessStores, router: Router) -> WitnessCaller {
         WitnessCaller { me, witnesses, router, problems: Arc::default() }
     }
 
     /// The log has one call under way for each witness, so a place that hangs holds one thread and delays no other witness.
-    pub fn ask(&self, call: WitnessCall, state: &State) {
-        let Some(place) = self.witnesses.place(state, call.witness) else { return };
+    pub fn start_call(&self, call: WitnessCall, state: &State) {
+        let Some(store) = self.witnesses.store_of(state, call.witness) else { return };
         let caller = self.clone();
-        crate::disk::spawn("witness", move || {
-            let answer = place.and_then(|place| caller.perform(place, call));
-            caller.log(call.witness, &answer);
-            let answer = answer.unwrap_or(WitnessAnswer::NoAnswer);
-            tracing::debug!(step = ?call.step, ?answer, "asked the witness");
-            caller.router.events.input(Input::Witness { witness: call.witness, answer });
+        crate::runtime::log_writer::spawn_thread("witness", move || {
+            let response = store.and_then(|store| caller.execute(store, call));
+            caller.log(call.witness, &response);
+            let response = response.unwrap_or(WitnessResponse::NoAnswer);
+            tracing::debug!(step = ?call.request, answer = ?response, "asked the witness");
+            caller.router.events.input(Input::Witness { witness: call.witness, response });
         });
     }
 
-    fn perform(&self, mut place: AnyPlace, call: WitnessCall) -> Result<WitnessAnswer, PlaceError> {
-        let answer = perform(&mut place, call.step)?;
-        if call.step == WitnessStep::Find && answer != WitnessAnswer::Missing {
-            let asked = FindWitnessRequest { number: call.witness.storage, resource: String::new() };
-            self.witnesses.runtime.block_on(confirm(&self.router, self.me, &asked))?;
+    fn execute(&self, mut store: AnyWitnessStore, call: WitnessCall) -> Result<WitnessResponse, WitnessStoreError> {
+        let answer = execute(&mut store, call.request)?;
+        if call.request == WitnessRequest::Find && answer != WitnessResponse::Missing {
+            let request = FindWitnessRequest { number: call.witness.storage, resource: String::new() };
+            self.witnesses.runtime.block_on(confirm(&self.router, self.me, &request))?;
         }
         Ok(answer)
     }
 
-    fn log(&self, witness: VoterId, answer: &Result<WitnessAnswer, PlaceError>) {
+    fn log(&self, witness: VoterId, answer: &Result<WitnessResponse, WitnessStoreError>) {
         let mut problems = self.problems.lock().unwrap_or_else(PoisonError::into_inner);
         match answer {
-            Ok(WitnessAnswer::Missing) => {}
+            Ok(WitnessResponse::Missing) => {}
             Ok(_) if problems.remove(&witness).is_some() => tracing::info!("the witness answers again"),
             Ok(_) => {}
             Err(error) => {

@@ -1,8 +1,8 @@
 //! A new record counts only when all live nodes find it (witness 10): the same path may lead to a share on one node, and to a bare mount point
 //! on another.
 
-use super::trial::trial_place;
-use super::{CALL_TIMEOUT, Witnesses};
+use super::trial::open_candidate;
+use super::{CALL_TIMEOUT, WitnessStores};
 use crate::api::{Router, node_name};
 use cluster_state::State;
 use model::{NodeId, VoterId};
@@ -10,31 +10,35 @@ use peer_proto::peer::FindWitnessRequest;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 use tonic::Code;
-use witness::{Place, PlaceError};
+use witness::{WitnessStore, WitnessStoreError};
 
-impl Witnesses {
+impl WitnessStores {
     /// Whether this node reads the record.
-    pub async fn find(&self, state: &State, asked: &FindWitnessRequest) -> Result<(), PlaceError> {
-        let number = asked.number;
-        let place = match asked.resource.parse() {
-            Ok(resource) => trial_place(self, state, resource, number),
-            Err(_) => self.place(state, VoterId { node: NodeId(0), storage: number }),
+    pub async fn find(&self, state: &State, request: &FindWitnessRequest) -> Result<(), WitnessStoreError> {
+        let number = request.number;
+        let store = match request.resource.parse() {
+            Ok(resource) => open_candidate(self, state, resource, number),
+            Err(_) => self.store_of(state, VoterId { node: NodeId(0), storage: number }),
         };
-        let mut place = place.unwrap_or_else(|| Err(PlaceError::new("it does not know the place yet")))?;
-        let found = self.call(number, move || place.read()).await?;
-        found.map(drop).ok_or_else(|| PlaceError::new("it is another place there, or the share is not mounted"))
+        let mut store = store.unwrap_or_else(|| Err(WitnessStoreError::new("it does not know the place yet")))?;
+        let found = self.call(number, move || store.read()).await?;
+        found.map(drop).ok_or_else(|| WitnessStoreError::new("it is another place there, or the share is not mounted"))
     }
 }
 
 /// Asks the other voters that are up.
-pub(super) async fn confirm(router: &Router, me: NodeId, asked: &FindWitnessRequest) -> Result<(), PlaceError> {
+pub(super) async fn confirm(
+    router: &Router,
+    me: NodeId,
+    request: &FindWitnessRequest,
+) -> Result<(), WitnessStoreError> {
     let published = router.latest.get();
     let voters = published.status.voters.nodes().map(|voter| voter.node);
     let mut calls = JoinSet::new();
     for node in voters.filter(|node| *node != me && published.state.active_incarnation(*node).is_some()) {
-        let (forwarder, asked) = (router.forwarder.clone(), asked.clone());
+        let (forwarder, request) = (router.forwarder.clone(), request.clone());
         calls.spawn(async move {
-            let problem = match timeout(CALL_TIMEOUT, forwarder.find_witness(node, asked)).await {
+            let problem = match timeout(CALL_TIMEOUT, forwarder.find_witness(node, request)).await {
                 Ok(Ok(reply)) => reply.problem,
                 // An earlier release cannot tell, and the witness has to work during an upgrade.
                 Ok(Err(status)) if status.code() == Code::Unimplemented => String::new(),
@@ -47,7 +51,7 @@ pub(super) async fn confirm(router: &Router, me: NodeId, asked: &FindWitnessRequ
         None => Ok(()),
         Some((node, problem)) => {
             let node = node_name(&published.state, node);
-            Err(PlaceError::new(format!("{node} does not find the record: {problem}")))
+            Err(WitnessStoreError::new(format!("{node} does not find the record: {problem}")))
         }
     }
 }

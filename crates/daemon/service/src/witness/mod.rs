@@ -7,9 +7,9 @@ mod trial;
 pub use caller::WitnessCaller;
 
 use crate::vault::Vault;
-use ::disk::AskedBlocks;
+use block_device::SubprocessBlocks;
 use cluster_state::State;
-use cluster_state::view::WitnessPlace;
+use cluster_state::view::WitnessLocation;
 use model::{Guid, ResourceId, VoterId};
 use resource_host::disk_command;
 use std::collections::BTreeSet;
@@ -17,30 +17,30 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
-use witness::{AnyPlace, Bucket, Cloud, FileShare, PlaceError, Provider, Secret, SharedDisk};
+use witness::{AnyWitnessStore, Bucket, Cloud, FileShare, Provider, Secret, SharedDisk, WitnessStoreError};
 
 /// Of a call that somebody waits for: a few requests of a second each.
 const CALL_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// As WSFC names one.
-const CONTAINER: &str = "msft-cloud-witness";
-const REGION: &str = "us-east-1";
+const DEFAULT_CONTAINER: &str = "msft-cloud-witness";
+const DEFAULT_REGION: &str = "us-east-1";
 
 /// Finds places, with what opens them.
 #[derive(Clone)]
-pub struct Witnesses {
+pub struct WitnessStores {
     vault: Arc<Vault>,
     runtime: Handle,
     /// The bucket that was used last keeps its connection.
     cloud: Arc<Mutex<Option<(Bucket, u32, Cloud)>>>,
-    /// The numbers of the witnesses at which a call of [`Witnesses::call`] has timed out and not returned yet.
+    /// The numbers of the witnesses at which a call of [`WitnessStores::call`] has timed out and not returned yet.
     hanging: Arc<Mutex<BTreeSet<u32>>>,
 }
 
-impl Witnesses {
+impl WitnessStores {
     /// `runtime` does what goes over the network.
-    pub fn new(vault: Arc<Vault>, runtime: Handle) -> Witnesses {
-        Witnesses { vault, runtime, cloud: Arc::default(), hanging: Arc::default() }
+    pub fn new(vault: Arc<Vault>, runtime: Handle) -> WitnessStores {
+        WitnessStores { vault, runtime, cloud: Arc::default(), hanging: Arc::default() }
     }
 
     pub fn vault(&self) -> &Vault {
@@ -48,24 +48,31 @@ impl Witnesses {
     }
 
     /// `None` for a voter that is no witness.
-    pub fn place(&self, state: &State, witness: VoterId) -> Option<Result<AnyPlace, PlaceError>> {
-        let place = state.witness_place(witness.witness_place()?);
+    pub fn store_of(&self, state: &State, witness: VoterId) -> Option<Result<AnyWitnessStore, WitnessStoreError>> {
+        let place = state.witness_location(witness.witness_place()?);
         Some(self.open(state, place, witness.storage))
     }
 
-    fn open(&self, state: &State, place: Option<WitnessPlace<'_>>, number: u32) -> Result<AnyPlace, PlaceError> {
+    fn open(
+        &self,
+        state: &State,
+        place: Option<WitnessLocation<'_>>,
+        number: u32,
+    ) -> Result<AnyWitnessStore, WitnessStoreError> {
         let cluster = state.config().cluster.instance;
         match place {
-            Some(WitnessPlace::Directory(share)) => Ok(AnyPlace::FileShare(FileShare::new(share, cluster, number))),
-            Some(WitnessPlace::Cloud(resource)) => {
-                self.cloud(self.bucket(state, resource)?, number, cluster).map(AnyPlace::Cloud)
+            Some(WitnessLocation::Directory(share)) => {
+                Ok(AnyWitnessStore::FileShare(FileShare::new(share, cluster, number)))
             }
-            Some(WitnessPlace::Disk(disk)) => {
-                let blocks = Arc::new(AskedBlocks { disk: disk.to_owned(), command: disk_command });
+            Some(WitnessLocation::Cloud(resource)) => {
+                self.cloud(self.bucket(state, resource)?, number, cluster).map(AnyWitnessStore::Cloud)
+            }
+            Some(WitnessLocation::Disk(disk)) => {
+                let blocks = Arc::new(SubprocessBlocks { disk: disk.to_owned(), command: disk_command });
                 let owner = state.config().cluster.cluster_group.map_or_else(String::new, |group| group.to_string());
-                Ok(AnyPlace::Disk(SharedDisk::new(blocks, &owner, cluster, number)))
+                Ok(AnyWitnessStore::Disk(SharedDisk::new(blocks, &owner, cluster, number)))
             }
-            None => Err(PlaceError::new("this node does not know its place yet")),
+            None => Err(WitnessStoreError::new("this node does not know its place yet")),
         }
     }
 
@@ -73,44 +80,47 @@ impl Witnesses {
     pub async fn call<T: Send + 'static>(
         &self,
         number: u32,
-        work: impl FnOnce() -> Result<T, PlaceError> + Send + 'static,
-    ) -> Result<T, PlaceError> {
-        let timed_out = || PlaceError::new(format!("there is no answer within {} s", CALL_TIMEOUT.as_secs()));
+        work: impl FnOnce() -> Result<T, WitnessStoreError> + Send + 'static,
+    ) -> Result<T, WitnessStoreError> {
+        let timed_out = || WitnessStoreError::new(format!("there is no answer within {} s", CALL_TIMEOUT.as_secs()));
         if self.hanging.lock().unwrap_or_else(PoisonError::into_inner).contains(&number) {
             return Err(timed_out());
         }
-        let (sender, mut answer) = oneshot::channel();
-        crate::disk::spawn("witness", move || drop(sender.send(work())));
-        if let Ok(Ok(answer)) = tokio::time::timeout(CALL_TIMEOUT, &mut answer).await {
-            return answer;
+        let (sender, mut response) = oneshot::channel();
+        crate::runtime::log_writer::spawn_thread("witness", move || drop(sender.send(work())));
+        if let Ok(Ok(response)) = tokio::time::timeout(CALL_TIMEOUT, &mut response).await {
+            return response;
         }
         let hanging = Arc::clone(&self.hanging);
         hanging.lock().unwrap_or_else(PoisonError::into_inner).insert(number);
         self.runtime.spawn(async move {
-            drop(answer.await);
+            drop(response.await);
             hanging.lock().unwrap_or_else(PoisonError::into_inner).remove(&number);
         });
         Err(timed_out())
     }
 
-    fn cloud(&self, bucket: Bucket, number: u32, cluster: Guid) -> Result<Cloud, PlaceError> {
-        let mut known = self.cloud.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((.., cloud)) = known.as_ref().filter(|(of, for_whom, _)| (of, for_whom) == (&bucket, &number)) {
+    fn cloud(&self, bucket: Bucket, number: u32, cluster: Guid) -> Result<Cloud, WitnessStoreError> {
+        let mut cached = self.cloud.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((.., cloud)) = cached
+            .as_ref()
+            .filter(|(cached_bucket, cached_number, _)| (cached_bucket, cached_number) == (&bucket, &number))
+        {
             return Ok(cloud.clone());
         }
         let cloud = Cloud::new(&bucket, cluster, number, self.runtime.clone())?;
-        *known = Some((bucket, number, cloud.clone()));
+        *cached = Some((bucket, number, cloud.clone()));
         Ok(cloud)
     }
 
-    fn bucket(&self, state: &State, resource: ResourceId) -> Result<Bucket, PlaceError> {
-        let text = |name: &str, usual: &str| {
+    fn bucket(&self, state: &State, resource: ResourceId) -> Result<Bucket, WitnessStoreError> {
+        let text = |name: &str, default: &str| {
             let text = state.private_sz(resource, name).filter(|text| !text.is_empty());
-            text.unwrap_or_else(|| usual.to_owned())
+            text.unwrap_or_else(|| default.to_owned())
         };
         let secret = |name: &str| {
-            let opened = self.vault.open_text(state, resource, &text(name, ""));
-            opened.map_err(|refusal| PlaceError::new(format!("its {name} cannot be read: {}", refusal.message)))
+            let opened = self.vault.decrypt_text(state, resource, &text(name, ""));
+            opened.map_err(|refusal| WitnessStoreError::new(format!("its {name} cannot be read: {}", refusal.message)))
         };
         let token = secret("PrimaryToken")?;
         let secret = if token.is_empty() { Secret::Key(secret("PrimaryKey")?) } else { Secret::Token(token) };
@@ -118,23 +128,23 @@ impl Witnesses {
         Ok(Bucket {
             provider: if is_s3 { Provider::S3 } else { Provider::Azure },
             account: text("AccountName", ""),
-            name: text("ContainerName", CONTAINER),
+            name: text("ContainerName", DEFAULT_CONTAINER),
             endpoint: text("EndpointInfo", ""),
-            region: text("Region", REGION),
+            region: text("Region", DEFAULT_REGION),
             secret,
         })
     }
 }
 
 /// What people call the place.
-pub fn place_in_words(state: &State, place: u16) -> String {
-    match state.witness_place(place) {
-        Some(WitnessPlace::Directory(place) | WitnessPlace::Disk(place)) => place.to_owned(),
-        Some(WitnessPlace::Cloud(resource)) => {
+pub fn describe_location(state: &State, place: u16) -> String {
+    match state.witness_location(place) {
+        Some(WitnessLocation::Directory(place) | WitnessLocation::Disk(place)) => place.to_owned(),
+        Some(WitnessLocation::Cloud(resource)) => {
             let text = |name: &str| state.private_sz(resource, name).unwrap_or_default();
             let (account, mut name) = (text("AccountName"), text("ContainerName"));
             if name.is_empty() {
-                CONTAINER.clone_into(&mut name);
+                DEFAULT_CONTAINER.clone_into(&mut name);
             }
             match model::fold::equals(&text("Provider"), "S3") {
                 true => format!("s3://{name}"),

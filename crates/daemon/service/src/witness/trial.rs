@@ -1,35 +1,35 @@
 //! A share or bucket is tried before it becomes the witness, because the witness before it is given up in the same step.
 
-use super::Witnesses;
+use super::WitnessStores;
 use super::confirm::confirm;
 use crate::api::ClientApi;
 use cluster_state::State;
-use cluster_state::view::WitnessPlace;
+use cluster_state::view::WitnessLocation;
 use consensus::io::Record;
 use model::{Refusal, ResourceId, Win32Code, fold};
 use peer_proto::peer::FindWitnessRequest;
 use resource_types::{CLOUD_WITNESS, FILE_SHARE_WITNESS, SHARE_PATH};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
-use witness::{AnyPlace, Place, PlaceError};
+use witness::{AnyWitnessStore, WitnessStore, WitnessStoreError};
 
 /// Other nodes learn of the resource, and get the key to its secret, a moment later.
-const RETRY_TIME: Duration = Duration::from_secs(3);
-const RETRY_PAUSE: Duration = Duration::from_millis(100);
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(3);
+const RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// `None` for a resource that is no share or bucket. A disk is tried when it comes online.
-pub(super) fn trial_place(
-    witnesses: &Witnesses,
+pub(super) fn open_candidate(
+    witnesses: &WitnessStores,
     state: &State,
     resource: ResourceId,
     number: u32,
-) -> Option<Result<AnyPlace, PlaceError>> {
+) -> Option<Result<AnyWitnessStore, WitnessStoreError>> {
     let type_name = &state.config().resources.get(&resource)?.type_name;
     if fold::equals(type_name, CLOUD_WITNESS) {
-        return Some(witnesses.open(state, Some(WitnessPlace::Cloud(resource)), number));
+        return Some(witnesses.open(state, Some(WitnessLocation::Cloud(resource)), number));
     }
     let path = state.private_sz(resource, SHARE_PATH).filter(|_| fold::equals(type_name, FILE_SHARE_WITNESS))?;
-    path.starts_with('/').then(|| witnesses.open(state, Some(WitnessPlace::Directory(&path)), number))
+    path.starts_with('/').then(|| witnesses.open(state, Some(WitnessLocation::Directory(&path)), number))
 }
 
 impl ClientApi {
@@ -41,29 +41,29 @@ impl ClientApi {
         let Some(id) = state.resolve_resource(resource).ok().filter(is_new) else { return Ok(()) };
         // The numbers of witnesses that vote have a place in their upper half.
         let number = u32::from(uuid::Uuid::new_v4().as_u128() as u16);
-        let Some(place) = trial_place(&self.witnesses, state, id, number) else { return Ok(()) };
-        let asked = FindWitnessRequest { number, resource: id.to_string() };
-        self.try_place(place, &asked).await.map_err(|error| {
+        let Some(store) = open_candidate(&self.witnesses, state, id, number) else { return Ok(()) };
+        let request = FindWitnessRequest { number, resource: id.to_string() };
+        self.try_store(store, &request).await.map_err(|error| {
             let message = format!("The new witness does not work, so the votes stay as they are: {error}");
             Refusal::new(Win32Code::ERROR_QUORUM_RESOURCE_ONLINE_FAILED, message).next("quorate quorum set --help")
         })
     }
 
-    async fn try_place(
+    async fn try_store(
         &self,
-        place: Result<AnyPlace, PlaceError>,
-        asked: &FindWitnessRequest,
-    ) -> Result<(), PlaceError> {
-        let mut place = place?;
+        store: Result<AnyWitnessStore, WitnessStoreError>,
+        request: &FindWitnessRequest,
+    ) -> Result<(), WitnessStoreError> {
+        let mut store = store?;
         let create = move || {
-            place.check_exclusive_create()?;
-            place.write(1, Record::default(), Record::default())
+            store.check_exclusive_create()?;
+            store.write(1, Record::default(), Record::default())
         };
-        self.witnesses.call(asked.number, create).await?;
-        let until = Instant::now() + RETRY_TIME;
+        self.witnesses.call(request.number, create).await?;
+        let until = Instant::now() + CONFIRM_TIMEOUT;
         loop {
-            match confirm(&self.router, self.me(), asked).await {
-                Err(_) if Instant::now() < until => sleep(RETRY_PAUSE).await,
+            match confirm(&self.router, self.me(), request).await {
+                Err(_) if Instant::now() < until => sleep(RETRY_DELAY).await,
                 confirmed => return confirmed,
             }
         }

@@ -37,7 +37,7 @@ async fn messages_arrive_in_order_per_peer() {
 }
 
 #[tokio::test]
-async fn a_link_comes_back_after_its_peer_restarts() {
+async fn link_reconnects_after_the_peer_restarts() {
     let server = Server::start(1, CLUSTER, LOOPBACK).await;
     let address = server.address;
     let mut sender = Sender::start(2, CLUSTER, &[(1, address)]);
@@ -56,7 +56,7 @@ async fn a_link_comes_back_after_its_peer_restarts() {
 }
 
 #[tokio::test]
-async fn a_peer_may_be_started_later() {
+async fn link_connects_to_a_peer_that_starts_later() {
     let reserved = Server::start(1, CLUSTER, LOOPBACK).await;
     let address = reserved.address;
     reserved.stop().await;
@@ -100,7 +100,7 @@ async fn another_cluster_is_refused() {
     let snapshot = Some(Snapshot { index: 1, term: 1, voters: Default::default(), data: Bytes::from_static(b"x") });
     stranger.links.send(Message { snapshot, ..message(2, 1, 1) });
     assert_eq!(stranger.next_event().await, SnapshotSent { to: voter(1), delivered: false });
-    let forwarded = stranger.links.forward(NodeId(1), &asking(ASK_DONE), &LogCommand::Tick, DEADLINE).await;
+    let forwarded = stranger.links.forward(NodeId(1), &test_request(REQUEST_DONE), &LogCommand::Tick, DEADLINE).await;
     assert_eq!(forwarded, Forwarded::Retry);
 
     friend.links.send(message(3, 1, 1));
@@ -110,7 +110,7 @@ async fn another_cluster_is_refused() {
 }
 
 #[tokio::test]
-async fn a_message_in_another_nodes_name_ends_the_link() {
+async fn spoofed_sender_closes_the_link() {
     let mut server = Server::start(1, CLUSTER, LOOPBACK).await;
     let mut sender = Sender::start(2, CLUSTER, &[(1, server.address)]);
     sender.wait_for(Up(NodeId(1))).await;
@@ -122,7 +122,7 @@ async fn a_message_in_another_nodes_name_ends_the_link() {
 }
 
 #[tokio::test]
-async fn a_message_for_an_earlier_disk_is_dropped() {
+async fn message_for_an_earlier_storage_generation_is_dropped() {
     let mut server = Server::start(1, CLUSTER, LOOPBACK).await;
     let mut sender = Sender::start(2, CLUSTER, &[(1, server.address)]);
     sender.wait_for(Up(NodeId(1))).await;
@@ -133,7 +133,7 @@ async fn a_message_for_an_earlier_disk_is_dropped() {
 }
 
 #[tokio::test]
-async fn a_large_snapshot_arrives_whole_and_does_not_hold_up_messages() {
+async fn large_snapshot_arrives_intact_without_delaying_messages() {
     let mut server = Server::start(1, CLUSTER, LOOPBACK).await;
     let mut sender = Sender::start(2, CLUSTER, &[(1, server.address)]);
     sender.wait_for(Up(NodeId(1))).await;
@@ -167,7 +167,7 @@ async fn a_large_snapshot_arrives_whole_and_does_not_hold_up_messages() {
 
 /// A node that heard no heartbeat because of a large change would campaign against a living leader.
 #[tokio::test]
-async fn a_large_append_does_not_hold_up_a_heartbeat() {
+async fn large_append_does_not_delay_a_heartbeat() {
     let mut server = Server::start(1, CLUSTER, LOOPBACK).await;
     let mut sender = Sender::start(2, CLUSTER, &[(1, server.address)]);
     sender.wait_for(Up(NodeId(1))).await;
@@ -183,7 +183,7 @@ async fn a_large_append_does_not_hold_up_a_heartbeat() {
 }
 
 #[tokio::test]
-async fn a_snapshot_to_a_peer_that_is_away_is_reported() {
+async fn snapshot_to_an_unreachable_peer_is_reported_as_failed() {
     let reserved = Server::start(1, CLUSTER, LOOPBACK).await;
     let address = reserved.address;
     reserved.stop().await;
@@ -196,7 +196,7 @@ async fn a_snapshot_to_a_peer_that_is_away_is_reported() {
 }
 
 #[tokio::test]
-async fn foreign_bytes_on_the_port_do_no_harm() {
+async fn garbage_on_the_port_does_not_affect_links() {
     let mut server = Server::start(1, CLUSTER, LOOPBACK).await;
     let mut sender = Sender::start(2, CLUSTER, &[(1, server.address)]);
     sender.wait_for(Up(NodeId(1))).await;
@@ -225,23 +225,27 @@ async fn commands_are_forwarded() {
     let server = Server::start(1, CLUSTER, LOOPBACK).await;
     let mut sender = Sender::start(2, CLUSTER, &[(1, server.address)]);
     sender.wait_for(Up(NodeId(1))).await;
-    let ask =
-        async |request: RequestId| sender.links.forward(NodeId(1), &asking(request), &LogCommand::Tick, DEADLINE).await;
-    assert_eq!(ask(ASK_DONE).await, Forwarded::Answered(Ok(Reply::Done)));
-    assert_eq!(ask(ASK_NOT_LEADER).await, Forwarded::NotLeader(Some(voter(2))));
+    let forward = async |request: RequestId| {
+        sender.links.forward(NodeId(1), &test_request(request), &LogCommand::Tick, DEADLINE).await
+    };
+    assert_eq!(forward(REQUEST_DONE).await, Forwarded::Answered(Ok(Reply::Done)));
+    assert_eq!(forward(REQUEST_NOT_LEADER).await, Forwarded::NotLeader(Some(voter(2))));
     let transferred = sender.links.transfer_leadership(NodeId(1), NodeId(5), DEADLINE).await;
     assert_eq!(transferred, Forwarded::NotLeader(Some(voter(5))), "the wish arrives as it was sent");
-    match ask(ASK_REFUSED).await {
+    match forward(REQUEST_REFUSED).await {
         Forwarded::Answered(Err(refusal)) => assert_eq!(refusal.code, Win32Code::ERROR_ACCESS_DENIED),
         other => panic!("{other:?}"),
     }
 
-    let late = sender.links.forward(NodeId(1), &asking(ASK_NEVER), &LogCommand::Tick, Duration::from_millis(20)).await;
+    let late = sender
+        .links
+        .forward(NodeId(1), &test_request(REQUEST_HANGS), &LogCommand::Tick, Duration::from_millis(20))
+        .await;
     assert_eq!(late, Forwarded::Retry);
-    let unknown = sender.links.forward(NodeId(9), &asking(ASK_DONE), &LogCommand::Tick, DEADLINE).await;
+    let unknown = sender.links.forward(NodeId(9), &test_request(REQUEST_DONE), &LogCommand::Tick, DEADLINE).await;
     assert_eq!(unknown, Forwarded::Retry);
     // A peer that goes away while it is asked.
-    let (gone, ()) = tokio::join!(ask(ASK_NEVER), server.stop());
+    let (gone, ()) = tokio::join!(forward(REQUEST_HANGS), server.stop());
     assert_eq!(gone, Forwarded::Retry);
 }
 
@@ -260,16 +264,16 @@ async fn sending_never_blocks() {
 
 /// Short messages are said over both networks, large ones over the better one that works.
 #[tokio::test]
-async fn one_of_two_networks_may_fail() {
+async fn link_survives_the_loss_of_one_of_two_networks() {
     let mut first = Server::start(1, CLUSTER, LOOPBACK).await;
     let mut second = Server::start(1, CLUSTER, LOOPBACK).await;
     let both = BTreeMap::from([(NodeId(1), vec![first.address.to_string(), second.address.to_string()])]);
     let mut sender = Sender::start(2, CLUSTER, &[]);
-    sender.links.set_patience(Some(Duration::from_secs(1)));
+    sender.links.set_ack_timeout(Some(Duration::from_secs(1)));
     sender.links.set_peers(both, &BTreeMap::new());
     sender.wait_for(Up(NodeId(1))).await;
     within(async {
-        while !sender.links.broken().is_empty() {
+        while !sender.links.unreachable_addresses().is_empty() {
             tokio::task::yield_now().await;
         }
     })
@@ -280,7 +284,7 @@ async fn one_of_two_networks_may_fail() {
     let (append, lost) = (1, first.address.to_string());
     first.stop().await;
     within(async {
-        while sender.links.broken() != BTreeMap::from([(NodeId(1), vec![lost.clone()])]) {
+        while sender.links.unreachable_addresses() != BTreeMap::from([(NodeId(1), vec![lost.clone()])]) {
             tokio::task::yield_now().await;
         }
     })

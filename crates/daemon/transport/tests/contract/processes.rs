@@ -57,7 +57,7 @@ impl Drop for Peer {
 }
 
 #[tokio::test]
-async fn the_death_of_a_peer_is_seen_at_once() {
+async fn killed_peer_is_detected_at_once() {
     let mut times = Vec::new();
     for _ in 0..5 {
         let mut peer = Peer::start();
@@ -73,7 +73,7 @@ async fn the_death_of_a_peer_is_seen_at_once() {
 }
 
 #[tokio::test]
-async fn a_frozen_peer_is_given_up_by_the_keepalive() {
+async fn frozen_peer_is_detected_by_the_keepalive() {
     let peer = Peer::start();
     let mut sender = Sender::start(2, CLUSTER, &[(1, peer.address)]);
     sender.wait_for(Up(NodeId(1))).await;

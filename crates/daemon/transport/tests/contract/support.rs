@@ -39,27 +39,27 @@ pub(crate) fn credentials(node: u32) -> Credentials {
 }
 
 /// Answers by the number of the request: what the tests ask for by name.
-struct Canned {
+struct FakeHandler {
     messages: mpsc::UnboundedSender<Message>,
 }
 
-pub(crate) const ASK_DONE: RequestId = RequestId(1);
-pub(crate) const ASK_REFUSED: RequestId = RequestId(2);
-pub(crate) const ASK_NOT_LEADER: RequestId = RequestId(3);
-pub(crate) const ASK_NEVER: RequestId = RequestId(4);
+pub(crate) const REQUEST_DONE: RequestId = RequestId(1);
+pub(crate) const REQUEST_REFUSED: RequestId = RequestId(2);
+pub(crate) const REQUEST_NOT_LEADER: RequestId = RequestId(3);
+pub(crate) const REQUEST_HANGS: RequestId = RequestId(4);
 
 /// As the canned node expects it.
-pub(crate) fn asking(id: RequestId) -> Request {
+pub(crate) fn test_request(id: RequestId) -> Request {
     Request {
         id,
-        asked_ms_ago: 0,
+        age_ms: 0,
         reason: Reason::new("of a test"),
         requester: Requester::from_parts("ada".into(), "n1".into()),
     }
 }
 
 #[tonic::async_trait]
-impl PeerHandler for Canned {
+impl PeerHandler for FakeHandler {
     fn deliver(&self, message: Message) {
         // A test that has seen enough listens no more.
         let _ = self.messages.send(message);
@@ -68,9 +68,9 @@ impl PeerHandler for Canned {
     async fn forward(&self, from: VoterId, request: Request, command: LogCommand) -> Forwarded {
         assert_eq!((command, request.reason), (LogCommand::Tick, Reason::new("of a test")));
         match request.id {
-            ASK_DONE => Forwarded::Answered(Ok(Reply::Done)),
-            ASK_REFUSED => Forwarded::Answered(Err(Refusal::new(Win32Code::ERROR_ACCESS_DENIED, "no"))),
-            ASK_NOT_LEADER => Forwarded::NotLeader(Some(from)),
+            REQUEST_DONE => Forwarded::Answered(Ok(Reply::Done)),
+            REQUEST_REFUSED => Forwarded::Answered(Err(Refusal::new(Win32Code::ERROR_ACCESS_DENIED, "no"))),
+            REQUEST_NOT_LEADER => Forwarded::NotLeader(Some(from)),
             _ => std::future::pending().await,
         }
     }
@@ -92,10 +92,10 @@ pub(crate) struct Server {
 
 impl Server {
     pub(crate) async fn start(node: u32, cluster: Guid, address: &str) -> Server {
-        Server::with(node, cluster, address, Trust::new(credentials(node), [0; 32], keyring())).await
+        Server::with_trust(node, cluster, address, Trust::new(credentials(node), [0; 32], keyring())).await
     }
 
-    pub(crate) async fn with(node: u32, cluster: Guid, address: &str, trust: Trust) -> Server {
+    pub(crate) async fn with_trust(node: u32, cluster: Guid, address: &str, trust: Trust) -> Server {
         let listener = within(async {
             // The address of a server that has just ended may need a moment.
             loop {
@@ -109,7 +109,7 @@ impl Server {
         let address = listener.local_addr().expect("bound");
         let (sender, messages) = mpsc::unbounded_channel();
         let trust = Arc::new(trust);
-        let service = PeerService::new(voter(node), cluster, trust.clone(), Arc::new(Canned { messages: sender }));
+        let service = PeerService::new(voter(node), cluster, trust.clone(), Arc::new(FakeHandler { messages: sender }));
         let (shutdown, stopped) = oneshot::channel();
         let task = tokio::spawn(async move {
             let stopped = async {
@@ -139,19 +139,19 @@ pub(crate) struct Sender {
 
 impl Sender {
     pub(crate) fn start(node: u32, cluster: Guid, peers: &[(u32, SocketAddr)]) -> Sender {
-        Sender::with(node, cluster, peers, Trust::new(credentials(node), [0; 32], keyring()))
+        Sender::with_trust(node, cluster, peers, Trust::new(credentials(node), [0; 32], keyring()))
     }
 
-    pub(crate) fn with(node: u32, cluster: Guid, peers: &[(u32, SocketAddr)], trust: Trust) -> Sender {
-        Sender::of(node, cluster, peers, Arc::new(trust))
+    pub(crate) fn with_trust(node: u32, cluster: Guid, peers: &[(u32, SocketAddr)], trust: Trust) -> Sender {
+        Sender::new(node, cluster, peers, Arc::new(trust))
     }
 
     /// With what a server of the same node knows.
-    pub(crate) fn sharing(node: u32, peers: &[(u32, SocketAddr)], trust: Arc<Trust>) -> Sender {
-        Sender::of(node, CLUSTER, peers, trust)
+    pub(crate) fn with_shared_trust(node: u32, peers: &[(u32, SocketAddr)], trust: Arc<Trust>) -> Sender {
+        Sender::new(node, CLUSTER, peers, trust)
     }
 
-    fn of(node: u32, cluster: Guid, peers: &[(u32, SocketAddr)], trust: Arc<Trust>) -> Sender {
+    fn new(node: u32, cluster: Guid, peers: &[(u32, SocketAddr)], trust: Arc<Trust>) -> Sender {
         let peers = addresses(peers);
         let config = LinksConfig { me: voter(node), cluster_instance: cluster, peers, trust: trust.clone() };
         let (links, events) = Links::new(config);
@@ -162,8 +162,8 @@ impl Sender {
         within(self.events.recv()).await.expect("the links run")
     }
 
-    pub(crate) async fn wait_for(&mut self, wanted: LinkEvent) {
-        while self.next_event().await != wanted {}
+    pub(crate) async fn wait_for(&mut self, expected: LinkEvent) {
+        while self.next_event().await != expected {}
     }
 }
 
@@ -177,7 +177,7 @@ pub(crate) async fn within<T>(future: impl Future<Output = T>) -> T {
 
 /// How long the future took, and its result.
 pub(crate) async fn timed<T>(future: impl Future<Output = T>) -> (Duration, T) {
-    let begin = Instant::now();
+    let started_at = Instant::now();
     let result = future.await;
-    (begin.elapsed(), result)
+    (started_at.elapsed(), result)
 }

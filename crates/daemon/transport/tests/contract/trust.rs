@@ -8,19 +8,19 @@ use transport::{Keyring, Trust};
 
 const LOOPBACK: &str = "127.0.0.1:0";
 
-fn in_the_clear() -> Keyring {
+fn plaintext_keyring() -> Keyring {
     Keyring::default()
 }
 
 #[tokio::test]
-async fn a_stranger_is_not_heard_and_gets_no_answer() {
+async fn key_mismatch_on_either_side_blocks_the_link() {
     let mut server = Server::start(1, CLUSTER, LOOPBACK).await;
     let peers = [(1, server.address)];
     // It says that it is node 2, and has not its key; and the real node 2 takes no other for node 1.
-    let mut stranger = Sender::with(2, CLUSTER, &peers, Trust::new(credentials(9), [0; 32], keyring()));
+    let mut stranger = Sender::with_trust(2, CLUSTER, &peers, Trust::new(credentials(9), [0; 32], keyring()));
     let mut keys = keyring();
     keys.nodes.insert(voter(1), Some([5; 32]));
-    let mut careful = Sender::with(2, CLUSTER, &peers, Trust::new(credentials(2), [0; 32], keys));
+    let mut careful = Sender::with_trust(2, CLUSTER, &peers, Trust::new(credentials(2), [0; 32], keys));
     for sender in [&stranger, &careful] {
         sender.links.send(message(2, 1, 1));
     }
@@ -34,23 +34,24 @@ async fn a_stranger_is_not_heard_and_gets_no_answer() {
 }
 
 #[tokio::test]
-async fn a_node_that_is_behind_learns_that_nothing_is_said_in_the_clear() {
+async fn stale_node_learns_that_tls_is_required() {
     let mut server = Server::start(1, CLUSTER, LOOPBACK).await;
-    let trust = Trust::new(credentials(2), [0; 32], in_the_clear());
-    let mut sender = Sender::with(2, CLUSTER, &[(1, server.address)], trust);
+    let trust = Trust::new(credentials(2), [0; 32], plaintext_keyring());
+    let mut sender = Sender::with_trust(2, CLUSTER, &[(1, server.address)], trust);
     sender.wait_for(Up(NodeId(1))).await;
     sender.links.send(message(2, 1, 1));
     assert_eq!(server.next().await.index, 1);
 }
 
 #[tokio::test]
-async fn a_link_goes_over_to_tls_without_being_down_and_who_does_not_is_cut_off() {
-    let mut server = Server::with(1, CLUSTER, LOOPBACK, Trust::new(credentials(1), [0; 32], in_the_clear())).await;
+async fn link_upgrades_to_tls_without_downtime_or_is_cut_off() {
+    let mut server =
+        Server::with_trust(1, CLUSTER, LOOPBACK, Trust::new(credentials(1), [0; 32], plaintext_keyring())).await;
     let peers = [(1, server.address)];
-    let mut sender = Sender::with(2, CLUSTER, &peers, Trust::new(credentials(2), [0; 32], in_the_clear()));
+    let mut sender = Sender::with_trust(2, CLUSTER, &peers, Trust::new(credentials(2), [0; 32], plaintext_keyring()));
     // This one has another key for node 1, so it cannot come back.
     let wrong = Keyring { nodes: BTreeMap::from([(voter(1), Some([5; 32]))]), ..Keyring::default() };
-    let mut stubborn = Sender::with(3, CLUSTER, &peers, Trust::new(credentials(3), [0; 32], wrong));
+    let mut stubborn = Sender::with_trust(3, CLUSTER, &peers, Trust::new(credentials(3), [0; 32], wrong));
     for sender in [&mut sender, &mut stubborn] {
         sender.wait_for(Up(NodeId(1))).await;
     }
@@ -65,14 +66,14 @@ async fn a_link_goes_over_to_tls_without_being_down_and_who_does_not_is_cut_off(
 }
 
 #[tokio::test]
-async fn who_is_known_introduces_who_is_not() {
+async fn known_node_introduces_an_unknown_one() {
     // Node 1 is behind: it knows node 2, and not yet node 3, which calls it.
     let mut known = keyring();
     known.nodes.retain(|voter, _| voter.node.0 < 3);
-    let mut behind = Server::with(1, CLUSTER, LOOPBACK, Trust::new(credentials(1), [0; 32], known)).await;
+    let mut behind = Server::with_trust(1, CLUSTER, LOOPBACK, Trust::new(credentials(1), [0; 32], known)).await;
     let mut newcomer = Sender::start(3, CLUSTER, &[(1, behind.address)]);
     let other = Server::start(2, CLUSTER, LOOPBACK).await;
-    let mut links = Sender::sharing(1, &[(2, other.address)], behind.trust.clone());
+    let mut links = Sender::with_shared_trust(1, &[(2, other.address)], behind.trust.clone());
     links.wait_for(Up(NodeId(2))).await;
     newcomer.wait_for(Up(NodeId(1))).await;
     newcomer.links.send(message(3, 1, 1));

@@ -1,48 +1,48 @@
 //! Disks: one that is only simulated, and where WITNESS_DISK names one, that disk too, by the program DISK_PROGRAM. What it has is lost.
 
-use crate::Tried;
+use crate::TestBackend;
 use crate::kinds::Kind;
-use block_device::blocks::mark;
-use block_device::{AskedBlocks, Blocks, Order};
+use block_device::witness_blocks::owner_label;
+use block_device::{Blocks, DiskOperation, SubprocessBlocks};
 use std::collections::BTreeMap;
 use std::io::{Error, Result};
 use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
-use witness::{Place, SharedDisk};
+use witness::{SharedDisk, WitnessStore};
 
 /// Whose witnesses are there.
 const OWNER: &str = "tests";
 
 /// One that is lost when this is dropped.
-pub struct Disk(Arc<Watched>);
+pub struct Disk(Arc<RecordingBlocks>);
 
 impl Disk {
     pub fn all() -> Vec<Disk> {
         let real = std::env::var("WITNESS_DISK").ok().map(|disk| {
-            let command = |order: &Order| {
+            let command = |order: &DiskOperation| {
                 let mut command = Command::new(std::env::var_os("DISK_PROGRAM").expect("it asks the disk"));
-                command.arg("resource-disk").args(order.to_words());
+                command.arg("resource-disk").args(order.to_args());
                 Ok(command)
             };
-            Box::new(AskedBlocks { disk, command }) as Box<dyn Blocks>
+            Box::new(SubprocessBlocks { disk, command }) as Box<dyn Blocks>
         });
-        let simulated: Box<dyn Blocks> = Box::new(Simulated::default());
+        let simulated: Box<dyn Blocks> = Box::new(SimulatedBlocks::default());
         std::iter::once(simulated).chain(real).map(Disk::without_witnesses).collect()
     }
 
     fn without_witnesses(blocks: Box<dyn Blocks>) -> Disk {
         for block in 0..4 {
             let before = String::from_utf8(blocks.read(block).unwrap()).unwrap();
-            let after = if block == 0 { mark(OWNER) } else { String::new() };
+            let after = if block == 0 { owner_label(OWNER) } else { String::new() };
             assert!(blocks.replace(block, &before, &after).unwrap());
         }
-        Disk(Arc::new(Watched { blocks, written: Mutex::default(), is_lost: AtomicBool::default() }))
+        Disk(Arc::new(RecordingBlocks { blocks, written: Mutex::default(), is_lost: AtomicBool::default() }))
     }
 }
 
-impl Tried for Disk {
-    fn place(&self, number: u32) -> Box<dyn Place + Send> {
+impl TestBackend for Disk {
+    fn store(&self, number: u32) -> Box<dyn WitnessStore + Send> {
         Box::new(SharedDisk::new(self.0.clone(), OWNER, Kind::CLUSTER, number))
     }
 
@@ -60,20 +60,20 @@ impl Drop for Disk {
 }
 
 #[derive(Debug)]
-struct Watched {
+struct RecordingBlocks {
     blocks: Box<dyn Blocks>,
     /// Block, before and after.
     written: Mutex<Vec<(u64, String, String)>>,
     is_lost: AtomicBool,
 }
 
-impl Watched {
+impl RecordingBlocks {
     fn check(&self) -> Result<()> {
         if self.is_lost.load(Ordering::Relaxed) { Err(Error::other("the disk quorate-test is gone")) } else { Ok(()) }
     }
 }
 
-impl Blocks for Watched {
+impl Blocks for RecordingBlocks {
     fn read(&self, block: u64) -> Result<Vec<u8>> {
         self.check()?;
         self.blocks.read(block)
@@ -90,19 +90,19 @@ impl Blocks for Watched {
 }
 
 #[derive(Default, Debug)]
-struct Simulated(Mutex<BTreeMap<u64, String>>);
+struct SimulatedBlocks(Mutex<BTreeMap<u64, String>>);
 
-impl Blocks for Simulated {
+impl Blocks for SimulatedBlocks {
     fn read(&self, block: u64) -> Result<Vec<u8>> {
         Ok(self.0.lock().unwrap().get(&block).cloned().unwrap_or_default().into_bytes())
     }
 
     fn replace(&self, block: u64, before: &str, after: &str) -> Result<bool> {
         let mut blocks = self.0.lock().unwrap();
-        let known = blocks.entry(block).or_default();
-        let is_same = known == before;
+        let current = blocks.entry(block).or_default();
+        let is_same = current == before;
         if is_same {
-            after.clone_into(known);
+            after.clone_into(current);
         }
         Ok(is_same)
     }

@@ -2,10 +2,10 @@
 
 use crate::held;
 use crate::kinds::{Kind, runtime};
-use consensus::io::{Record, WitnessAnswer, WitnessStep};
-use lab::bucket::{self, FakeBucket};
+use consensus::io::{Record, WitnessRequest, WitnessResponse};
+use lab::fake_s3::{self, FakeBucket};
 use std::net::TcpListener;
-use witness::{Bucket, Cloud, Provider, Secret, perform};
+use witness::{Bucket, Cloud, Provider, Secret, execute};
 
 /// A witness that was created there.
 fn start() -> (Cloud, FakeBucket) {
@@ -14,45 +14,45 @@ fn start() -> (Cloud, FakeBucket) {
     let server = FakeBucket::default();
     let served = server.clone();
     std::thread::spawn(move || served.serve(&listener));
-    let (account, name, region, secret) = ("id".into(), bucket::NAME.into(), "here".into(), Secret::Key("key".into()));
+    let (account, name, region, secret) = ("id".into(), fake_s3::NAME.into(), "here".into(), Secret::Key("key".into()));
     let bucket = Bucket { provider: Provider::S3, account, name, endpoint, region, secret };
-    let mut place = Cloud::new(&bucket, Kind::CLUSTER, 1, runtime()).unwrap();
-    perform(&mut place, WitnessStep::Create(Record::default())).unwrap();
-    (place, server)
+    let mut store = Cloud::new(&bucket, Kind::CLUSTER, 1, runtime()).unwrap();
+    execute(&mut store, WitnessRequest::Create(Record::default())).unwrap();
+    (store, server)
 }
 
 #[test]
-fn a_bucket_that_ignores_conditions_is_refused_every_time() {
-    let (mut place, server) = start();
+fn bucket_that_ignores_conditions_is_always_refused() {
+    let (mut store, server) = start();
     server.behavior().ignores_conditions = true;
     for _ in 0..3 {
-        let error = perform(&mut place, WitnessStep::Find).unwrap_err().to_string();
+        let error = execute(&mut store, WitnessRequest::Find).unwrap_err().to_string();
         assert!(error.contains("If-None-Match"), "{error}");
     }
 }
 
 #[test]
-fn a_write_that_the_service_asks_to_repeat_is_repeated() {
+fn write_is_retried_after_transient_error() {
     for failure in [(503, false), (409, false), (429, false), (500, true)] {
-        let (mut place, server) = start();
+        let (mut store, server) = start();
         server.behavior().failures.push_back(failure);
-        let step = WitnessStep::Replace { version: 2, before: Record::default(), record: held(1, 5) };
-        assert_eq!(perform(&mut place, step).unwrap(), WitnessAnswer::Written, "{failure:?}");
+        let request = WitnessRequest::Replace { version: 2, before: Record::default(), record: held(1, 5) };
+        assert_eq!(execute(&mut store, request).unwrap(), WitnessResponse::Written, "{failure:?}");
     }
 }
 
 #[test]
-fn a_record_that_was_just_read_is_replaced_with_one_request() {
-    let (mut place, server) = start();
+fn cached_record_is_replaced_with_one_request() {
+    let (mut store, server) = start();
     let mut before = Record::default();
     // On a busy machine the read may be too old by the time of the write.
-    let is_saved = (2..20).any(|version| {
-        perform(&mut place, WitnessStep::Read).unwrap();
+    let used_cache = (2..20).any(|version| {
+        execute(&mut store, WitnessRequest::Read).unwrap();
         server.behavior().requests = 0;
         let record = held(1, version);
-        perform(&mut place, WitnessStep::Replace { version, before, record }).unwrap();
+        execute(&mut store, WitnessRequest::Replace { version, before, record }).unwrap();
         before = record;
         server.behavior().requests == 1
     });
-    assert!(is_saved);
+    assert!(used_cache);
 }

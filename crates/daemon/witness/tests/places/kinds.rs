@@ -11,7 +11,7 @@ use std::sync::LazyLock;
 use std::time::{Duration, SystemTime};
 use tempfile::TempDir;
 use tokio::runtime::{Handle, Runtime};
-use witness::{Bucket, Cloud, FileShare, Place, Provider, Secret};
+use witness::{Bucket, Cloud, FileShare, Provider, Secret, WitnessStore};
 
 /// Of Azurite, for everybody.
 pub const SECRET: &str = "Eby8vdM02xNOcqFlqUwJPLlmEtlCDXJ1OUzFT50uSRZ6IFsuFq2UVErCz4I6tq/K1SZFPTOtr/KBHBeksoGMGw==";
@@ -51,7 +51,7 @@ impl Kind {
 
     fn cloud(provider: Provider, program: &str) -> Option<Kind> {
         let port = lab::services::free_ports(1);
-        let folder = tempfile::tempdir().unwrap();
+        let directory = tempfile::tempdir().unwrap();
         let mut command = Command::new(lab::program_or_skip(program)?);
         match provider {
             Provider::S3 => command.args(["--host", "127.0.0.1", "--port", &port.to_string()]),
@@ -59,20 +59,20 @@ impl Kind {
                 .args(["--blobHost", "127.0.0.1", "--blobPort", &port.to_string(), "--silent"])
                 .args(["--skipApiVersionCheck", "--inMemoryPersistence", "--disableTelemetry"]),
         };
-        let started = command.current_dir(folder.path()).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
+        let started = command.current_dir(directory.path()).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
         let server = started.unwrap();
         let (account, endpoint) = match provider {
             Provider::S3 => ("key", format!("http://127.0.0.1:{port}")),
             Provider::Azure => (ACCOUNT, format!("http://127.0.0.1:{port}/{ACCOUNT}")),
         };
-        make_bucket(provider, port);
+        create_bucket(provider, port);
         let secret = Secret::Key(SECRET.into());
         let region = "us-east-1".into();
         let bucket = Bucket { provider, account: account.into(), name: NAME.into(), endpoint, region, secret };
-        Some(Kind::Cloud { bucket, server, _folder: folder })
+        Some(Kind::Cloud { bucket, server, _folder: directory })
     }
 
-    pub fn place(&self, number: u32) -> Box<dyn Place + Send> {
+    pub fn store(&self, number: u32) -> Box<dyn WitnessStore + Send> {
         match self {
             Kind::Share(share) => Box::new(FileShare::new(share.path(), Kind::CLUSTER, number)),
             Kind::Cloud { bucket, .. } => Box::new(Cloud::new(bucket, Kind::CLUSTER, number, runtime()).unwrap()),
@@ -87,22 +87,24 @@ impl Kind {
             Kind::Share(share) => std::fs::remove_file(share.path().join(directory).join(name)).unwrap(),
             Kind::Cloud { bucket, .. } => {
                 let port = bucket.endpoint.split([':', '/']).nth(4).unwrap().parse().unwrap();
-                let said = ask(bucket.provider, port, "DELETE", &format!("{NAME}/{directory}/{name}"), "").unwrap();
-                assert!(said.starts_with("HTTP/1.1 20"), "{said}");
+                let response =
+                    http_request(bucket.provider, port, "DELETE", &format!("{NAME}/{directory}/{name}"), "").unwrap();
+                assert!(response.starts_with("HTTP/1.1 20"), "{response}");
             }
         }
     }
 }
 
-fn make_bucket(provider: Provider, port: u16) {
+fn create_bucket(provider: Provider, port: u16) {
     let query = if provider == Provider::Azure { "restype=container" } else { "" };
     // A connection alone proves nothing: a child of another test may still hold the socket with which the port was probed.
-    let said = lab::wait::until("the server answers", DEADLINE, || ask(provider, port, "PUT", NAME, query).ok());
-    assert!(said.starts_with("HTTP/1.1 20"), "{said}");
+    let response =
+        lab::wait::until("the server answers", DEADLINE, || http_request(provider, port, "PUT", NAME, query).ok());
+    assert!(response.starts_with("HTTP/1.1 20"), "{response}");
 }
 
 /// What no library of the product does: making buckets, and deleting.
-fn ask(provider: Provider, port: u16, method: &str, path: &str, query: &str) -> io::Result<String> {
+fn http_request(provider: Provider, port: u16, method: &str, path: &str, query: &str) -> io::Result<String> {
     // Nobody looks at the signature.
     let scope = "Credential=key/20260101/us-east-1/s3/aws4_request, SignedHeaders=host, Signature=none";
     let mut head = format!("Authorization: AWS4-HMAC-SHA256 {scope}\r\n");
@@ -121,7 +123,7 @@ fn ask(provider: Provider, port: u16, method: &str, path: &str, query: &str) -> 
     let mut stream = TcpStream::connect(("127.0.0.1", port))?;
     let rest = "Content-Length: 0\r\nConnection: close\r\n\r\n";
     write!(stream, "{method} {root}/{path}?{query} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\n{head}{rest}")?;
-    let mut said = String::new();
-    stream.read_to_string(&mut said)?;
-    Ok(said)
+    let mut response = String::new();
+    stream.read_to_string(&mut response)?;
+    Ok(response)
 }

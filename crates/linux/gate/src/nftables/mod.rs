@@ -13,11 +13,11 @@ mod netlink;
 mod ruleset;
 
 use crate::clock::boot_now;
-use crate::guarded::Guarded;
-use crate::interfaces::{Attached, Interface, is_gone};
+use crate::guarded::GuardedAddresses;
+use crate::interfaces::{AttachedInterfaces, Interface, is_gone};
 use crate::{Form, Gate, GateName};
 use model::BootTime;
-use netlink::{Batch, Family, Nfnetlink, is_absent, is_unknown};
+use netlink::{Batch, Family, Nfnetlink, is_absent, is_unsupported};
 use netlink_packet_netfilter::nftables::TableFlags;
 use ruleset::{Direction, Set};
 use std::io;
@@ -31,48 +31,54 @@ const TIMEOUT_MIN_MS: u64 = 10;
 
 const FAMILIES: [Family; 3] = [Family::Netdev, Family::Inet, Family::Arp];
 
-const BOTH: [Direction; 2] = [Direction::In, Direction::Out];
+const BOTH_DIRECTIONS: [Direction; 2] = [Direction::In, Direction::Out];
 
 pub struct Nftables {
     netlink: Nfnetlink,
     table: String,
-    guarded: Guarded,
+    guarded: GuardedAddresses,
     /// What the kernel can filter at single interfaces: both directions since Linux 5.16.
     directions: &'static [Direction],
     /// The interfaces at which it does.
-    attached: Attached,
+    attached: AttachedInterfaces,
     before_sending: fn(),
 }
 
 impl Nftables {
     pub fn create(name: &GateName, before_sending: fn()) -> io::Result<Nftables> {
-        let mut netlink = Nfnetlink::open().map_err(|error| missing(&error))?;
+        let mut netlink = Nfnetlink::open().map_err(|error| explain_error(&error))?;
         let table = name.table();
         let mut create = |flags| {
             let batch = netlink.encode(ruleset::plan_create(&table, flags));
             netlink.send(&batch).map(|()| flags)
         };
-        let flags = match create(ruleset::owned()) {
-            Err(error) if is_unknown(&error) => create(TableFlags::empty()),
+        let flags = match create(ruleset::owner_flags()) {
+            Err(error) if is_unsupported(&error) => create(TableFlags::empty()),
             other => other,
         };
-        let flags = flags.map_err(|error| missing(&error))?;
-        let guarded = Guarded::default();
-        let mut made =
-            Nftables { netlink, table, guarded, directions: &BOTH, attached: Attached::default(), before_sending };
+        let flags = flags.map_err(|error| explain_error(&error))?;
+        let guarded = GuardedAddresses::default();
+        let mut gate = Nftables {
+            netlink,
+            table,
+            guarded,
+            directions: &BOTH_DIRECTIONS,
+            attached: AttachedInterfaces::default(),
+            before_sending,
+        };
         // From here on there are tables of this name, and only this function removes them.
-        if let Err(error) = made.create_netdev(flags) {
+        if let Err(error) = gate.create_netdev(flags) {
             for family in FAMILIES {
-                remove_table(&mut made.netlink, &made.table, family)?;
+                remove_table(&mut gate.netlink, &gate.table, family)?;
             }
-            return Err(missing(&error));
+            return Err(explain_error(&error));
         }
-        Ok(made)
+        Ok(gate)
     }
 
     fn create_netdev(&mut self, flags: TableFlags) -> io::Result<()> {
         match self.apply(ruleset::plan_create_netdev(&self.table, flags)) {
-            Err(error) if is_unknown(&error) => {
+            Err(error) if is_unsupported(&error) => {
                 self.directions = &[];
                 Ok(())
             }
@@ -89,8 +95,8 @@ impl Nftables {
         let changes = self.attached.changes()?;
         for interface in changes.attach {
             let mut attached = self.attach(&interface);
-            if attached.as_ref().is_err_and(is_unknown) {
-                self.directions = &BOTH[..1];
+            if attached.as_ref().is_err_and(is_unsupported) {
+                self.directions = &BOTH_DIRECTIONS[..1];
                 attached = self.attach(&interface);
             }
             match attached {
@@ -114,11 +120,11 @@ impl Nftables {
     }
 
     /// Sets that say of the address that it is guarded, or open.
-    fn sets_of(&self, address: IpAddr, open: bool) -> Vec<Set> {
-        ruleset::sets_of(address, open).filter(|set| self.has(set.family)).collect()
+    fn sets_for(&self, address: IpAddr, open: bool) -> Vec<Set> {
+        ruleset::sets_for(address, open).filter(|set| self.supports(set.family)).collect()
     }
 
-    fn has(&self, family: Family) -> bool {
+    fn supports(&self, family: Family) -> bool {
         family != Family::Netdev || !self.directions.is_empty()
     }
 
@@ -131,13 +137,13 @@ impl Nftables {
     /// deleting it by name would; adding an element that is there would not renew it. Both together take effect at once.
     fn plan_open(&self, timeout_ms: Option<u64>) -> Batch {
         let mut batch = Batch::default();
-        for set in ruleset::open_sets().filter(|set| self.has(set.family)) {
-            batch.empty(&self.table, set);
+        for set in ruleset::open_sets().filter(|set| self.supports(set.family)) {
+            batch.flush_set(&self.table, set);
         }
         if let Some(timeout_ms) = timeout_ms {
-            let (v4, v6): (Vec<IpAddr>, Vec<IpAddr>) = self.guarded.renewed().partition(IpAddr::is_ipv4);
+            let (v4, v6): (Vec<IpAddr>, Vec<IpAddr>) = self.guarded.renewable().partition(IpAddr::is_ipv4);
             for addresses in [v4, v6] {
-                for set in addresses.first().into_iter().flat_map(|first| self.sets_of(*first, true)) {
+                for set in addresses.first().into_iter().flat_map(|first| self.sets_for(*first, true)) {
                     batch.add_elements(&self.table, set, &addresses, Some(timeout_ms));
                 }
             }
@@ -155,7 +161,7 @@ impl Gate for Nftables {
         let address = self.guarded.check_new(address)?;
         self.attach_all()?;
         let mut batch = Batch::default();
-        for set in self.sets_of(address, false) {
+        for set in self.sets_for(address, false) {
             batch.add_elements(&self.table, set, &[address], None);
         }
         self.apply(batch)?;
@@ -165,11 +171,12 @@ impl Gate for Nftables {
 
     fn open_until(&mut self, deadline: BootTime) -> io::Result<()> {
         // Taken off the timeouts when an attempt took too long, so that the next one may take as long and still be in time.
-        let mut reserve_ns = 0;
+        let mut margin_ns = 0;
         loop {
-            let begun = boot_now();
-            let left_ns = deadline.since_ns(begun);
-            let timeout_ms = Some(left_ns.saturating_sub(reserve_ns) / 1_000_000).filter(|ms| *ms >= TIMEOUT_MIN_MS);
+            let started_at = boot_now();
+            let remaining_ns = deadline.since_ns(started_at);
+            let timeout_ms =
+                Some(remaining_ns.saturating_sub(margin_ns) / 1_000_000).filter(|ms| *ms >= TIMEOUT_MIN_MS);
             let batch = self.plan_open(timeout_ms);
             let encoded = self.netlink.encode(batch);
             (self.before_sending)();
@@ -177,31 +184,31 @@ impl Gate for Nftables {
                 true => io::Error::new(error.kind(), "the gate's tables were removed: nothing is guarded any more"),
                 false => error,
             })?;
-            let taken_ns = boot_now().since_ns(begun);
-            if timeout_ms.is_some() && taken_ns > reserve_ns + OVERRUN_MAX_NS {
-                reserve_ns = taken_ns.saturating_mul(2);
+            let elapsed_ns = boot_now().since_ns(started_at);
+            if timeout_ms.is_some() && elapsed_ns > margin_ns + OVERRUN_MAX_NS {
+                margin_ns = elapsed_ns.saturating_mul(2);
                 continue;
             }
-            if timeout_ms.is_none() && reserve_ns > 0 && boot_now() < deadline {
-                let what = "renewing a gate takes too long on this machine: all is shut";
-                return Err(io::Error::new(io::ErrorKind::TimedOut, what));
+            if timeout_ms.is_none() && margin_ns > 0 && boot_now() < deadline {
+                let message = "renewing a gate takes too long on this machine: all is shut";
+                return Err(io::Error::new(io::ErrorKind::TimedOut, message));
             }
             return Ok(());
         }
     }
 
     fn shut(&mut self, address: IpAddr) -> io::Result<()> {
-        let address = self.guarded.check_known(address)?;
+        let address = self.guarded.check_guarded(address)?;
         // Remembered first: whatever the kernel says, no later renewal opens it.
         self.guarded.shut(address);
         self.close(address)
     }
 
     fn forget(&mut self, address: IpAddr) -> io::Result<()> {
-        let address = self.guarded.check_known(address)?;
+        let address = self.guarded.check_guarded(address)?;
         self.close(address)?;
         let mut batch = Batch::default();
-        for set in self.sets_of(address, false) {
+        for set in self.sets_for(address, false) {
             batch.delete_elements(&self.table, set, &[address]);
         }
         self.apply(batch)?;
@@ -219,7 +226,7 @@ impl Gate for Nftables {
 impl Nftables {
     /// Takes one address out of the open sets. It may have timed out, then there is nothing to delete.
     fn close(&mut self, address: IpAddr) -> io::Result<()> {
-        for set in self.sets_of(address, true) {
+        for set in self.sets_for(address, true) {
             let mut batch = Batch::default();
             batch.delete_elements(&self.table, set, &[address]);
             match self.apply(batch) {
@@ -232,13 +239,13 @@ impl Nftables {
 }
 
 /// Without the permission to remove there can be nothing that this user made here.
-pub fn remove_remains(name: &GateName) -> io::Result<()> {
+pub fn remove_leftovers(name: &GateName) -> io::Result<()> {
     let mut netlink = match Nfnetlink::open() {
         Ok(netlink) => netlink,
         // A kernel without nf_tables has no tables.
         Err(_) => return Ok(()),
     };
-    if netlink.may_change().is_err() {
+    if netlink.check_privileges().is_err() {
         return Ok(());
     }
     for family in FAMILIES {
@@ -256,22 +263,22 @@ pub fn remove_remains(name: &GateName) -> io::Result<()> {
 fn remove_table(netlink: &mut Nfnetlink, table: &str, family: Family) -> io::Result<()> {
     let batch = netlink.encode(ruleset::plan_remove(table, family));
     match netlink.send(&batch) {
-        Err(error) if !is_absent(&error) && !is_unknown(&error) => Err(error),
+        Err(error) if !is_absent(&error) && !is_unsupported(&error) => Err(error),
         _ => Ok(()),
     }
 }
 
 /// Says in words what the kernel refused.
-fn missing(error: &io::Error) -> io::Error {
-    let what = match error.kind() {
+fn explain_error(error: &io::Error) -> io::Error {
+    let message = match error.kind() {
         io::ErrorKind::PermissionDenied => "CAP_NET_ADMIN is missing".to_string(),
         io::ErrorKind::AlreadyExists => {
             "an earlier life left gates of this name; they have to be removed first".to_string()
         }
-        _ if is_absent(error) || is_unknown(error) => {
+        _ if is_absent(error) || is_unsupported(error) => {
             format!("the kernel has no nf_tables for inet and arp ({error})")
         }
         _ => format!("nf_tables: {error}"),
     };
-    io::Error::new(error.kind(), what)
+    io::Error::new(error.kind(), message)
 }

@@ -11,7 +11,7 @@ use std::io;
 /// `NFNL_SUBSYS_NFTABLES`, which a batch names at its begin and end.
 const SUBSYSTEM: u16 = 10;
 /// `MSG_DONTWAIT`. The kernel handles a batch inside `sendto`, so its answer is there when that returns.
-const DO_NOT_WAIT: i32 = 0x40;
+const MSG_DONTWAIT: i32 = 0x40;
 
 pub struct Nfnetlink {
     socket: Socket,
@@ -66,10 +66,10 @@ impl Nfnetlink {
     }
 
     /// Writes a batch out. Nothing has reached the kernel yet.
-    pub fn encode(&mut self, batch: Batch) -> Encoded {
+    pub fn encode(&mut self, batch: Batch) -> EncodedBatch {
         let mut bytes = Vec::new();
         let first = self.next_sequence();
-        append(&mut bytes, first, 0, bracket(ControlMessage::BatchBegin));
+        append(&mut bytes, first, 0, batch_delimiter(ControlMessage::BatchBegin));
         let count = batch.messages.len();
         let mut last = first;
         for (position, (flags, message)) in batch.messages.into_iter().enumerate() {
@@ -78,43 +78,45 @@ impl Nfnetlink {
             append(&mut bytes, last, flags | acknowledge, message);
         }
         let end = self.next_sequence();
-        append(&mut bytes, end, 0, bracket(ControlMessage::BatchEnd));
-        Encoded { bytes, first, last }
+        append(&mut bytes, end, 0, batch_delimiter(ControlMessage::BatchEnd));
+        EncodedBatch { bytes, first, last }
     }
 
     /// Returns when the kernel has acknowledged all of it; an error means that nothing of it took effect.
-    pub fn send(&mut self, batch: &Encoded) -> io::Result<()> {
+    pub fn send(&mut self, batch: &EncodedBatch) -> io::Result<()> {
         self.socket.send(&batch.bytes, 0)?;
-        let mut failed = None;
+        let mut first_error = None;
         loop {
             let mut buffer = Vec::with_capacity(8192);
-            let length = match self.socket.recv(&mut buffer, DO_NOT_WAIT) {
+            let length = match self.socket.recv(&mut buffer, MSG_DONTWAIT) {
                 Ok(length) => length,
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
                 Err(error) if error.kind() == io::ErrorKind::WouldBlock => {
-                    return Err(failed.unwrap_or_else(|| io::Error::other("nf_tables did not acknowledge a batch")));
+                    return Err(
+                        first_error.unwrap_or_else(|| io::Error::other("nf_tables did not acknowledge a batch"))
+                    );
                 }
                 Err(error) => return Err(error),
             };
-            for (sequence, code) in answers(&buffer[..length])? {
+            for (sequence, code) in parse_acks(&buffer[..length])? {
                 // What an earlier batch left unread is not about this one.
-                let ours = sequence.wrapping_sub(batch.first) <= batch.last.wrapping_sub(batch.first);
-                if !ours {
+                let is_ours = sequence.wrapping_sub(batch.first) <= batch.last.wrapping_sub(batch.first);
+                if !is_ours {
                     continue;
                 }
-                if code != 0 && failed.is_none() {
-                    failed = Some(io::Error::from_raw_os_error(code));
+                if code != 0 && first_error.is_none() {
+                    first_error = Some(io::Error::from_raw_os_error(code));
                 }
                 // An error of the whole batch (permission, commit) is reported for its begin.
                 if sequence == batch.last || (sequence == batch.first && code != 0) {
-                    return failed.map_or(Ok(()), Err);
+                    return first_error.map_or(Ok(()), Err);
                 }
             }
         }
     }
 
     /// An error if this process may change nothing. What is asked for, a table without a name, no kernel would give.
-    pub fn may_change(&mut self) -> io::Result<()> {
+    pub fn check_privileges(&mut self) -> io::Result<()> {
         let mut batch = Batch::default();
         batch.create(Family::Inet, NfTablesMessage::NewTable(TableMessage { attributes: Vec::new() }));
         let encoded = self.encode(batch);
@@ -130,13 +132,13 @@ impl Nfnetlink {
     }
 }
 
-pub struct Encoded {
+pub struct EncodedBatch {
     bytes: Vec<u8>,
     first: u32,
     last: u32,
 }
 
-fn bracket(control: ControlMessage) -> NetfilterMessage {
+fn batch_delimiter(control: ControlMessage) -> NetfilterMessage {
     NetfilterMessage::new(NetfilterHeader::new(NetfilterProtoFamily::Unspec, 0, SUBSYSTEM), control)
 }
 
@@ -151,18 +153,18 @@ fn append(bytes: &mut Vec<u8>, sequence: u32, flags: u16, message: NetfilterMess
 }
 
 /// Sequence number and error code (positive, 0: acknowledged) of each answer in a datagram.
-fn answers(mut datagram: &[u8]) -> io::Result<Vec<(u32, i32)>> {
-    let mut found = Vec::new();
+fn parse_acks(mut datagram: &[u8]) -> io::Result<Vec<(u32, i32)>> {
+    let mut acks = Vec::new();
     while !datagram.is_empty() {
         let message = NetlinkMessage::<NetfilterMessage>::deserialize(datagram)
             .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error.to_string()))?;
         if let NetlinkPayload::Error(error) = &message.payload {
-            found.push((message.header.sequence_number, -error.raw_code()));
+            acks.push((message.header.sequence_number, -error.raw_code()));
         }
         let length = (message.header.length as usize).next_multiple_of(4).max(16);
         datagram = datagram.get(length..).unwrap_or(&[]);
     }
-    Ok(found)
+    Ok(acks)
 }
 
 /// Whether the error says that there is nothing of that kind.
@@ -171,6 +173,6 @@ pub fn is_absent(error: &io::Error) -> bool {
 }
 
 /// Whether the kernel does not know such a family or hook.
-pub fn is_unknown(error: &io::Error) -> bool {
-    [Errno::OPNOTSUPP, Errno::AFNOSUPPORT].iter().any(|unknown| error.raw_os_error() == Some(unknown.raw_os_error()))
+pub fn is_unsupported(error: &io::Error) -> bool {
+    [Errno::OPNOTSUPP, Errno::AFNOSUPPORT].iter().any(|errno| error.raw_os_error() == Some(errno.raw_os_error()))
 }

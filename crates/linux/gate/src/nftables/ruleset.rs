@@ -47,7 +47,7 @@ const LOOKUP_INVERTED: u32 = 1;
 const ACCEPT: u32 = 1;
 const DROP: u32 = 0;
 /// `ARPHRD_LOOPBACK`: what the machine sends to itself is not a client's.
-const LOOPBACK: u16 = 772;
+const ARPHRD_LOOPBACK: u16 = 772;
 const ICMPV6: u8 = 58;
 
 /// A set of addresses in a table. The key type is only for `nft list`.
@@ -77,7 +77,7 @@ const SETS: [Set; 10] = [
 ];
 
 /// The sets that say of `address` that it is guarded, or open.
-pub fn sets_of(address: IpAddr, open: bool) -> impl Iterator<Item = Set> {
+pub fn sets_for(address: IpAddr, open: bool) -> impl Iterator<Item = Set> {
     SETS.into_iter().filter(move |set| set.v6 == address.is_ipv6() && set.timeout == open)
 }
 
@@ -117,7 +117,7 @@ enum Header {
 }
 
 /// What a rule compares first: part of the packet's description, or bytes of the packet.
-enum Is {
+enum Match {
     Meta(MetaKey, &'static [u8]),
     Bytes(Header, u32, &'static [u8]),
 }
@@ -126,41 +126,42 @@ const IPV4: &[u8] = &0x0800_u16.to_be_bytes();
 const IPV6: &[u8] = &0x86dd_u16.to_be_bytes();
 const ARP: &[u8] = &0x0806_u16.to_be_bytes();
 /// Ethernet and IPv4: the only ARP there is (RFC 826: hardware 1, protocol 0x0800, lengths 6 and 4).
-const ARP_OF_IPV4: &[u8] = &[0, 1, 8, 0, 6, 4];
+const ARP_ETHERNET_IPV4: &[u8] = &[0, 1, 8, 0, 6, 4];
 const ND_SOLICIT: &[u8] = &[135];
 const ND_ADVERT: &[u8] = &[136];
 
 /// Drop if all of `is` holds, the address at `at` is known and not open, and the one at `unless_known` (if any) is not known.
 struct Rule {
     direction: Direction,
-    is: &'static [Is],
-    at: (Header, u32),
+    conditions: &'static [Match],
+    address_at: (Header, u32),
     v6: bool,
     is_arp: bool,
     unless_known: Option<u32>,
 }
 
-const fn rule(direction: Direction, is: &'static [Is], at: (Header, u32), v6: bool) -> Rule {
-    Rule { direction, is, at, v6, is_arp: false, unless_known: None }
+const fn rule(direction: Direction, conditions: &'static [Match], address_at: (Header, u32), v6: bool) -> Rule {
+    Rule { direction, conditions, address_at, v6, is_arp: false, unless_known: None }
 }
 
-const fn arp_rule(direction: Direction, at: u32, unless_known: Option<u32>) -> Rule {
-    Rule { direction, is: IS_ARP, at: (Header::Network, at), v6: false, is_arp: true, unless_known }
+const fn arp_rule(direction: Direction, offset: u32, unless_known: Option<u32>) -> Rule {
+    Rule { direction, conditions: IS_ARP, address_at: (Header::Network, offset), v6: false, is_arp: true, unless_known }
 }
 
-const IS_V4: &[Is] = &[Is::Meta(MetaKey::EtherTypeProtocol, IPV4)];
-const IS_V6: &[Is] = &[Is::Meta(MetaKey::EtherTypeProtocol, IPV6)];
-const IS_SOLICIT: &[Is] = &[
-    Is::Meta(MetaKey::EtherTypeProtocol, IPV6),
-    Is::Meta(MetaKey::L4Proto, &[ICMPV6]),
-    Is::Bytes(Header::Transport, 0, ND_SOLICIT),
+const IS_V4: &[Match] = &[Match::Meta(MetaKey::EtherTypeProtocol, IPV4)];
+const IS_V6: &[Match] = &[Match::Meta(MetaKey::EtherTypeProtocol, IPV6)];
+const IS_SOLICIT: &[Match] = &[
+    Match::Meta(MetaKey::EtherTypeProtocol, IPV6),
+    Match::Meta(MetaKey::L4Proto, &[ICMPV6]),
+    Match::Bytes(Header::Transport, 0, ND_SOLICIT),
 ];
-const IS_ADVERT: &[Is] = &[
-    Is::Meta(MetaKey::EtherTypeProtocol, IPV6),
-    Is::Meta(MetaKey::L4Proto, &[ICMPV6]),
-    Is::Bytes(Header::Transport, 0, ND_ADVERT),
+const IS_ADVERT: &[Match] = &[
+    Match::Meta(MetaKey::EtherTypeProtocol, IPV6),
+    Match::Meta(MetaKey::L4Proto, &[ICMPV6]),
+    Match::Bytes(Header::Transport, 0, ND_ADVERT),
 ];
-const IS_ARP: &[Is] = &[Is::Meta(MetaKey::EtherTypeProtocol, ARP), Is::Bytes(Header::Network, 0, ARP_OF_IPV4)];
+const IS_ARP: &[Match] =
+    &[Match::Meta(MetaKey::EtherTypeProtocol, ARP), Match::Bytes(Header::Network, 0, ARP_ETHERNET_IPV4)];
 
 const RULES: [Rule; 8] = [
     rule(Direction::In, IS_V4, (Header::Network, 16), false),
@@ -175,19 +176,19 @@ const RULES: [Rule; 8] = [
 
 /// The rules of a chain. ARP is no part of the inet family, and all of the arp family.
 fn plan_rules(batch: &mut Batch, table: &str, family: Family, chain: &str, direction: Direction) {
-    let here = |rule: &&Rule| match family {
+    let applies = |rule: &&Rule| match family {
         Family::Inet => !rule.is_arp,
         Family::Arp => rule.is_arp,
         Family::Netdev => true,
     };
-    for rule in RULES.iter().filter(|rule| rule.direction == direction).filter(here) {
+    for rule in RULES.iter().filter(|rule| rule.direction == direction).filter(applies) {
         batch.create(family, new_rule(table, chain, expressions(rule)));
     }
 }
 
 /// A table that belongs to this process is not touched when another program flushes the ruleset, and it stays when the process ends. Linux
 /// before 6.9 knows this only without the latter, and says that it does not know it.
-pub fn owned() -> TableFlags {
+pub fn owner_flags() -> TableFlags {
     TableFlags::Owner | TableFlags::Persisent
 }
 
@@ -203,7 +204,7 @@ pub fn plan_create(table: &str, flags: TableFlags) -> Batch {
         batch.create(family, new_chain(table, chain, hook));
         if family == Family::Inet {
             let key = if direction == Direction::In { MetaKey::Iftype } else { MetaKey::Oiftype };
-            let mut expressions = meta_is(key, &LOOPBACK.to_ne_bytes());
+            let mut expressions = meta_equals(key, &ARPHRD_LOOPBACK.to_ne_bytes());
             expressions.push(verdict(ACCEPT));
             batch.create(family, new_rule(table, chain, expressions));
         }
@@ -279,21 +280,21 @@ pub fn plan_remove(table: &str, family: Family) -> Batch {
 impl Batch {
     /// Adds addresses to a set; `timeout_ms` of 0 would mean forever, and is only for sets without timeouts.
     pub fn add_elements(&mut self, table: &str, set: Set, addresses: &[IpAddr], timeout_ms: Option<u64>) {
-        for some in addresses.chunks(ELEMENTS_MAX) {
-            let elements = elements(table, set, some, timeout_ms);
+        for chunk in addresses.chunks(ELEMENTS_MAX) {
+            let elements = elements(table, set, chunk, timeout_ms);
             self.create(set.family, NfTablesMessage::NewSetElement(elements));
         }
     }
 
     /// An error if one of them is not there.
     pub fn delete_elements(&mut self, table: &str, set: Set, addresses: &[IpAddr]) {
-        for some in addresses.chunks(ELEMENTS_MAX) {
-            self.delete(set.family, NfTablesMessage::DeleteSetElement(elements(table, set, some, None)));
+        for chunk in addresses.chunks(ELEMENTS_MAX) {
+            self.delete(set.family, NfTablesMessage::DeleteSetElement(elements(table, set, chunk, None)));
         }
     }
 
     /// Removes all elements of a set, however many there are.
-    pub fn empty(&mut self, table: &str, set: Set) {
+    pub fn flush_set(&mut self, table: &str, set: Set) {
         let attributes = vec![SetElementList::Table(table.into()), SetElementList::Set(set.name.into())];
         self.delete(set.family, NfTablesMessage::DeleteSetElement(SetElementMessage { attributes }));
     }
@@ -346,16 +347,16 @@ fn new_rule(table: &str, chain: &str, expressions: Vec<Expressions>) -> NfTables
 
 fn expressions(rule: &Rule) -> Vec<Expressions> {
     let mut all = Vec::new();
-    for is in rule.is {
-        match is {
-            Is::Meta(key, wanted) => all.extend(meta_is(*key, wanted)),
-            Is::Bytes(header, offset, wanted) => {
-                all.push(load(*header, *offset, wanted.len() as u32));
-                all.push(equals(wanted));
+    for condition in rule.conditions {
+        match condition {
+            Match::Meta(key, expected) => all.extend(meta_equals(*key, expected)),
+            Match::Bytes(header, offset, expected) => {
+                all.push(load(*header, *offset, expected.len() as u32));
+                all.push(equals(expected));
             }
         }
     }
-    let (header, offset) = rule.at;
+    let (header, offset) = rule.address_at;
     let (known, open) = if rule.v6 { ("known6", "open6") } else { ("known4", "open4") };
     let length = if rule.v6 { 16 } else { 4 };
     all.push(load(header, offset, length));
@@ -369,8 +370,8 @@ fn expressions(rule: &Rule) -> Vec<Expressions> {
     all
 }
 
-fn meta_is(key: MetaKey, wanted: &[u8]) -> Vec<Expressions> {
-    vec![Expressions::Meta(vec![Meta::Key(key), Meta::DestinationRegister(Register::Reg1)]), equals(wanted)]
+fn meta_equals(key: MetaKey, expected: &[u8]) -> Vec<Expressions> {
+    vec![Expressions::Meta(vec![Meta::Key(key), Meta::DestinationRegister(Register::Reg1)]), equals(expected)]
 }
 
 fn load(header: Header, offset: u32, length: u32) -> Expressions {
@@ -382,11 +383,11 @@ fn load(header: Header, offset: u32, length: u32) -> Expressions {
     ])
 }
 
-fn equals(wanted: &[u8]) -> Expressions {
+fn equals(expected: &[u8]) -> Expressions {
     Expressions::Cmp(vec![
         Cmp::SourceRegister(Register::Reg1),
         Cmp::Op(Operator::Equal),
-        Cmp::Data(DataAttribute::Value(wanted.to_vec())),
+        Cmp::Data(DataAttribute::Value(expected.to_vec())),
     ])
 }
 

@@ -12,7 +12,7 @@
 //!
 //! Everything is read relative to the network header, so it does not matter whether the interface has Ethernet headers.
 
-use super::assembler::{Assembler, Helper, Label, MapReference, Reg, Size, When};
+use super::assembler::{Assembler, Condition, Helper, Label, MapReference, Reg, Size};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Direction {
@@ -20,19 +20,19 @@ pub enum Direction {
     Out,
 }
 
-/// From an address (16 bytes, IPv4 mapped into IPv6) to [`SHUT`] or [`FOLLOWS`].
-pub const ADDRESSES: &str = "addresses";
+/// From an address (16 bytes, IPv4 mapped into IPv6) to [`SHUT`] or [`FOLLOWS_DEADLINE`].
+pub const ADDRESSES_MAP: &str = "addresses";
 /// One value: the deadline in nanoseconds of the boot clock.
-pub const DEADLINE: &str = "deadline";
+pub const DEADLINE_MAP: &str = "deadline";
 pub const SHUT: u64 = 0;
 /// The address is open until the deadline that is common to all.
-pub const FOLLOWS: u64 = 1;
+pub const FOLLOWS_DEADLINE: u64 = 1;
 /// Guarded addresses of one node.
 pub const ADDRESSES_MAX: u32 = 4096;
 
 pub const DROP: i32 = 2;
 /// `TC_ACT_UNSPEC`: the next filter is asked.
-pub const NO_OPINION: i32 = -1;
+pub const NEXT_FILTER: i32 = -1;
 
 /// `struct __sk_buff`.
 const SKB_LENGTH: i16 = 0;
@@ -77,10 +77,10 @@ pub fn assemble(direction: Direction) -> (Vec<u8>, Vec<MapReference>) {
     let mut filter = Filter { asm, pass, drop };
     filter.dispatch(direction, &offsets);
     let Filter { mut asm, pass, drop } = filter;
-    asm.place(pass);
-    asm.set(Reg::R0, NO_OPINION);
+    asm.bind(pass);
+    asm.set(Reg::R0, NEXT_FILTER);
     asm.exit();
-    asm.place(drop);
+    asm.bind(drop);
     asm.set(Reg::R0, DROP);
     asm.exit();
     asm.finish()
@@ -90,17 +90,17 @@ impl Filter {
     fn dispatch(&mut self, direction: Direction, offsets: &Offsets) {
         let (ipv4, ipv6, arp) = (self.asm.label(), self.asm.label(), self.asm.label());
         self.asm.copy(Reg::R6, Reg::R1);
-        self.asm.load(Size::Four, Reg::R7, Reg::R6, SKB_PROTOCOL);
+        self.asm.load(Size::Word, Reg::R7, Reg::R6, SKB_PROTOCOL);
         // The kernel has it in network order.
         for (ether_type, label) in [(0x0800_u16, ipv4), (0x86dd, ipv6), (0x0806, arp)] {
-            self.asm.jump_if(Reg::R7, When::Equal, i32::from(ether_type.to_be()), label);
+            self.asm.jump_if(Reg::R7, Condition::Equal, i32::from(ether_type.to_be()), label);
         }
         self.asm.jump(self.pass);
-        self.asm.place(ipv4);
+        self.asm.bind(ipv4);
         self.ipv4(offsets);
-        self.asm.place(ipv6);
+        self.asm.bind(ipv6);
         self.ipv6(offsets);
-        self.asm.place(arp);
+        self.asm.bind(arp);
         self.arp(direction, offsets);
     }
 
@@ -117,11 +117,11 @@ impl Filter {
         self.key_v6(offsets.ipv6);
         self.drop_unless_open();
         self.asm.load(Size::Byte, Reg::R1, Reg::R10, BYTES + 6);
-        self.asm.jump_if(Reg::R1, When::NotEqual, ICMPV6, self.pass);
+        self.asm.jump_if(Reg::R1, Condition::NotEqual, ICMPV6, self.pass);
         // Type, code, checksum, flags, target (RFC 4861 4.3, 4.4). A shorter message is another one.
         self.read_packet(40, 24, self.pass);
         self.asm.load(Size::Byte, Reg::R1, Reg::R10, BYTES);
-        self.asm.jump_if(Reg::R1, When::NotEqual, offsets.discovery, self.pass);
+        self.asm.jump_if(Reg::R1, Condition::NotEqual, offsets.discovery, self.pass);
         self.key_v6(8);
         self.drop_unless_open();
         self.asm.jump(self.pass);
@@ -131,19 +131,19 @@ impl Filter {
         self.read_packet(0, 28, self.pass);
         // Ethernet and IPv4, of 6 and 4 bytes (RFC 826).
         let kind = u32::from_ne_bytes([0, 1, 8, 0]).cast_signed();
-        self.asm.load(Size::Four, Reg::R1, Reg::R10, BYTES);
-        self.asm.jump_if(Reg::R1, When::NotEqual, kind, self.pass);
-        self.asm.load(Size::Two, Reg::R1, Reg::R10, BYTES + 4);
-        self.asm.jump_if(Reg::R1, When::NotEqual, i32::from(u16::from_ne_bytes([6, 4])), self.pass);
+        self.asm.load(Size::Word, Reg::R1, Reg::R10, BYTES);
+        self.asm.jump_if(Reg::R1, Condition::NotEqual, kind, self.pass);
+        self.asm.load(Size::Half, Reg::R1, Reg::R10, BYTES + 4);
+        self.asm.jump_if(Reg::R1, Condition::NotEqual, i32::from(u16::from_ne_bytes([6, 4])), self.pass);
         if direction == Direction::In {
             let differ = self.asm.label();
             for half in [0, 2] {
-                self.asm.load(Size::Two, Reg::R1, Reg::R10, BYTES + ARP_SENDER + half);
-                self.asm.load(Size::Two, Reg::R2, Reg::R10, BYTES + ARP_TARGET + half);
-                self.asm.jump_if_registers(Reg::R1, When::NotEqual, Reg::R2, differ);
+                self.asm.load(Size::Half, Reg::R1, Reg::R10, BYTES + ARP_SENDER + half);
+                self.asm.load(Size::Half, Reg::R2, Reg::R10, BYTES + ARP_TARGET + half);
+                self.asm.jump_if_registers(Reg::R1, Condition::NotEqual, Reg::R2, differ);
             }
             self.asm.jump(self.pass);
-            self.asm.place(differ);
+            self.asm.bind(differ);
         }
         self.key_v4(offsets.arp);
         self.drop_unless_open();
@@ -152,19 +152,19 @@ impl Filter {
 
     /// Bytes of the packet to the stack, counted from the network header. They may lie outside the packet's first piece of memory:
     /// then the kernel brings its begin together, once.
-    fn read_packet(&mut self, offset: i32, length: i32, if_shorter: Label) {
+    fn read_packet(&mut self, offset: i32, length: i32, on_too_short: Label) {
         let (read, pull) = (self.asm.label(), self.asm.label());
         self.call_load_bytes(offset, length);
-        self.asm.jump_if(Reg::R0, When::Equal, 0, read);
-        self.asm.load(Size::Four, Reg::R2, Reg::R6, SKB_LENGTH);
-        self.asm.jump_if(Reg::R2, When::AtMost, PULL_MAX, pull);
+        self.asm.jump_if(Reg::R0, Condition::Equal, 0, read);
+        self.asm.load(Size::Word, Reg::R2, Reg::R6, SKB_LENGTH);
+        self.asm.jump_if(Reg::R2, Condition::AtMost, PULL_MAX, pull);
         self.asm.set(Reg::R2, PULL_MAX);
-        self.asm.place(pull);
+        self.asm.bind(pull);
         self.asm.copy(Reg::R1, Reg::R6);
         self.asm.call(Helper::SkbPullData);
         self.call_load_bytes(offset, length);
-        self.asm.jump_if(Reg::R0, When::NotEqual, 0, if_shorter);
-        self.asm.place(read);
+        self.asm.jump_if(Reg::R0, Condition::NotEqual, 0, on_too_short);
+        self.asm.bind(read);
     }
 
     fn call_load_bytes(&mut self, offset: i32, length: i32) {
@@ -179,35 +179,35 @@ impl Filter {
 
     /// The IPv4 address at an even offset of the bytes, mapped into IPv6 (RFC 4291 2.5.5.2).
     fn key_v4(&mut self, offset: i16) {
-        self.asm.store_value(Size::Eight, Reg::R10, KEY, 0);
-        self.asm.store_value(Size::Four, Reg::R10, KEY + 8, u32::from_ne_bytes([0, 0, 0xff, 0xff]).cast_signed());
+        self.asm.store_value(Size::DoubleWord, Reg::R10, KEY, 0);
+        self.asm.store_value(Size::Word, Reg::R10, KEY + 8, u32::from_ne_bytes([0, 0, 0xff, 0xff]).cast_signed());
         for half in [0, 2] {
-            self.asm.load(Size::Two, Reg::R1, Reg::R10, BYTES + offset + half);
-            self.asm.store(Size::Two, Reg::R10, KEY + 12 + half, Reg::R1);
+            self.asm.load(Size::Half, Reg::R1, Reg::R10, BYTES + offset + half);
+            self.asm.store(Size::Half, Reg::R10, KEY + 12 + half, Reg::R1);
         }
     }
 
     fn key_v6(&mut self, offset: i16) {
         for half in [0, 8] {
-            self.asm.load(Size::Eight, Reg::R1, Reg::R10, BYTES + offset + half);
-            self.asm.store(Size::Eight, Reg::R10, KEY + half, Reg::R1);
+            self.asm.load(Size::DoubleWord, Reg::R1, Reg::R10, BYTES + offset + half);
+            self.asm.store(Size::DoubleWord, Reg::R10, KEY + half, Reg::R1);
         }
     }
 
     /// Goes on if the address in the key is not guarded, or is open now.
     fn drop_unless_open(&mut self) {
         let unguarded = self.asm.label();
-        self.lookup(ADDRESSES, KEY);
-        self.asm.jump_if(Reg::R0, When::Equal, 0, unguarded);
-        self.asm.load(Size::Eight, Reg::R8, Reg::R0, 0);
-        self.asm.jump_if(Reg::R8, When::NotEqual, FOLLOWS as i32, self.drop);
-        self.asm.store_value(Size::Four, Reg::R10, INDEX, 0);
-        self.lookup(DEADLINE, INDEX);
-        self.asm.jump_if(Reg::R0, When::Equal, 0, self.drop);
-        self.asm.load(Size::Eight, Reg::R8, Reg::R0, 0);
+        self.lookup(ADDRESSES_MAP, KEY);
+        self.asm.jump_if(Reg::R0, Condition::Equal, 0, unguarded);
+        self.asm.load(Size::DoubleWord, Reg::R8, Reg::R0, 0);
+        self.asm.jump_if(Reg::R8, Condition::NotEqual, FOLLOWS_DEADLINE as i32, self.drop);
+        self.asm.store_value(Size::Word, Reg::R10, INDEX, 0);
+        self.lookup(DEADLINE_MAP, INDEX);
+        self.asm.jump_if(Reg::R0, Condition::Equal, 0, self.drop);
+        self.asm.load(Size::DoubleWord, Reg::R8, Reg::R0, 0);
         self.asm.call(Helper::KtimeGetBootNs);
-        self.asm.jump_if_registers(Reg::R0, When::AtLeast, Reg::R8, self.drop);
-        self.asm.place(unguarded);
+        self.asm.jump_if_registers(Reg::R0, Condition::AtLeast, Reg::R8, self.drop);
+        self.asm.bind(unguarded);
     }
 
     fn lookup(&mut self, map: &'static str, key: i16) {

@@ -9,26 +9,26 @@
 //! links of Linux 6.6, which end with the process; and [`place`] sees when another program gets before them.
 
 mod assembler;
+mod elf;
 mod errors;
 mod filter;
-mod object;
-mod place;
+mod filter_order;
 #[cfg(test)]
 mod tests;
 
-use crate::clock::{boot_now, is_shifted};
-use crate::guarded::Guarded;
-use crate::interfaces::{self, Attached, Interface, is_gone};
+use crate::clock::{boot_now, has_time_namespace_offset};
+use crate::guarded::GuardedAddresses;
+use crate::interfaces::{self, AttachedInterfaces, Interface, is_gone};
 use crate::{Form, Gate, GateName};
 use aya::maps::{Array, HashMap, MapData};
 use aya::programs::tc::{self, NlOptions, SchedClassifierLink, TcAttachOptions, TcHandle};
 use aya::programs::{LinkOrder, ProgramError, SchedClassifier, TcAttachType};
 use aya::{Ebpf, EbpfLoader};
+use elf::program_name;
 use errors::to_io;
-use filter::{ADDRESSES, DEADLINE, Direction, FOLLOWS, SHUT};
+use filter::{ADDRESSES_MAP, DEADLINE_MAP, Direction, FOLLOWS_DEADLINE, SHUT};
+use filter_order::{ChangeMonitor, FilterPosition};
 use model::BootTime;
-use object::program_name;
-use place::{Changes, Place};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::net::IpAddr;
@@ -36,7 +36,7 @@ use std::net::IpAddr;
 /// Before every other filter of `tc(8)`: one that lets a packet pass ends the list.
 const PRIORITY: u16 = 1;
 /// How often it is looked whether another program was put before ours where the kernel does not tell.
-const LOOK_NS: u64 = 1_000_000_000;
+const ORDER_CHECK_INTERVAL_NS: u64 = 1_000_000_000;
 
 const DIRECTIONS: [(Direction, TcAttachType); 2] =
     [(Direction::In, TcAttachType::Ingress), (Direction::Out, TcAttachType::Egress)];
@@ -49,55 +49,56 @@ pub struct Strict {
     deadline: Array<MapData, u64>,
     /// Those that follow the deadline in the kernel.
     following: BTreeSet<IpAddr>,
-    guarded: Guarded,
-    attached: Attached,
+    guarded: GuardedAddresses,
+    attached: AttachedInterfaces,
     /// Before all filters: by the interface's index its name and both links, none where the kernel has none.
-    in_front: BTreeMap<u32, (String, Vec<SchedClassifierLink>)>,
+    tcx_links: BTreeMap<u32, (String, Vec<SchedClassifierLink>)>,
     /// Interfaces where that is still to be done. It takes the kernel 10 ms for each link, and no client waits for it: the filters are
     /// first when they are new.
-    not_in_front: BTreeMap<u32, String>,
+    tcx_pending: BTreeMap<u32, String>,
     /// It was opened before: the request to put an address on has been answered.
-    serves: bool,
-    changes: Changes,
+    has_opened: bool,
+    monitor: ChangeMonitor,
     /// Something has changed, and the filters were not yet all seen to be first.
-    unsure: bool,
-    looked: BootTime,
+    needs_recheck: bool,
+    checked_at: BootTime,
     before_sending: fn(),
 }
 
 /// The programs, in the kernel and on no interface: gone with this process.
-pub struct Loaded(Ebpf);
+pub struct LoadedPrograms(Ebpf);
 
-impl Loaded {
-    pub fn load(name: &GateName) -> io::Result<Loaded> {
-        if is_shifted() {
-            let what = "this process is in a time namespace, and its boot clock is not the kernel's";
-            return Err(io::Error::new(io::ErrorKind::Unsupported, what));
+impl LoadedPrograms {
+    pub fn load(name: &GateName) -> io::Result<LoadedPrograms> {
+        if has_time_namespace_offset() {
+            let message = "this process is in a time namespace, and its boot clock is not the kernel's";
+            return Err(io::Error::new(io::ErrorKind::Unsupported, message));
         }
-        load(name).map(Loaded)
+        load(name).map(LoadedPrograms)
     }
 }
 
 impl Strict {
-    pub fn create(name: &GateName, loaded: Loaded, before_sending: fn()) -> io::Result<Strict> {
-        let Loaded(mut ebpf) = loaded;
-        let take = |ebpf: &mut Ebpf, map: &str| ebpf.take_map(map).ok_or_else(|| io::Error::other("a map is missing"));
-        let addresses = HashMap::try_from(take(&mut ebpf, ADDRESSES)?).map_err(to_io)?;
-        let deadline = Array::try_from(take(&mut ebpf, DEADLINE)?).map_err(to_io)?;
+    pub fn create(name: &GateName, loaded: LoadedPrograms, before_sending: fn()) -> io::Result<Strict> {
+        let LoadedPrograms(mut ebpf) = loaded;
+        let take_map =
+            |ebpf: &mut Ebpf, map: &str| ebpf.take_map(map).ok_or_else(|| io::Error::other("a map is missing"));
+        let addresses = HashMap::try_from(take_map(&mut ebpf, ADDRESSES_MAP)?).map_err(to_io)?;
+        let deadline = Array::try_from(take_map(&mut ebpf, DEADLINE_MAP)?).map_err(to_io)?;
         let mut strict = Strict {
             name: name.clone(),
             ebpf,
             addresses,
             deadline,
             following: BTreeSet::new(),
-            guarded: Guarded::default(),
-            attached: Attached::default(),
-            in_front: BTreeMap::new(),
-            not_in_front: BTreeMap::new(),
-            serves: false,
-            changes: Changes::open()?,
-            unsure: false,
-            looked: boot_now(),
+            guarded: GuardedAddresses::default(),
+            attached: AttachedInterfaces::default(),
+            tcx_links: BTreeMap::new(),
+            tcx_pending: BTreeMap::new(),
+            has_opened: false,
+            monitor: ChangeMonitor::open()?,
+            needs_recheck: false,
+            checked_at: boot_now(),
             before_sending,
         };
         strict.attach_all()?;
@@ -118,8 +119,8 @@ impl Strict {
                 Err(error) if is_gone(&error) => {}
                 Err(error) if error.kind() == io::ErrorKind::AlreadyExists => return Err(error),
                 Err(error) => {
-                    let what = format!("no filter can be put on {}: {error}", interface.name);
-                    return Err(io::Error::new(error.kind(), what));
+                    let message = format!("no filter can be put on {}: {error}", interface.name);
+                    return Err(io::Error::new(error.kind(), message));
                 }
             }
         }
@@ -127,131 +128,136 @@ impl Strict {
         links.into_iter().for_each(std::mem::forget);
         for interface in attached {
             self.attached.add(interface.index);
-            self.not_in_front.insert(interface.index, interface.name);
+            self.tcx_pending.insert(interface.index, interface.name);
         }
         for interface in changes.detach {
             detach(&self.name, &interface)?;
             self.attached.remove(interface.index);
-            self.in_front.remove(&interface.index);
-            self.not_in_front.remove(&interface.index);
+            self.tcx_links.remove(&interface.index);
+            self.tcx_pending.remove(&interface.index);
         }
         Ok(changes.keep)
     }
 
     /// Before Linux 6.6 there is no such place.
-    fn put_in_front(&mut self, index: u32, name: String) {
+    fn attach_tcx(&mut self, index: u32, name: String) {
         // Those that are there already would be in the way.
-        self.in_front.remove(&index);
-        let links = DIRECTIONS.into_iter().map_while(|(direction, at)| {
+        self.tcx_links.remove(&index);
+        let links = DIRECTIONS.into_iter().map_while(|(direction, attach_type)| {
             let program = program(&mut self.ebpf, &program_name(&self.name, direction)).ok()?;
-            let link = program.attach_with_options(&name, at, TcAttachOptions::TcxOrder(LinkOrder::first())).ok()?;
+            let link =
+                program.attach_with_options(&name, attach_type, TcAttachOptions::TcxOrder(LinkOrder::first())).ok()?;
             program.take_link(link).ok()
         });
         let links = links.collect();
-        self.in_front.insert(index, (name, links));
+        self.tcx_links.insert(index, (name, links));
     }
 
     /// Puts right what others have changed since the last renewal. What cannot be put right now is tried again after a while.
-    fn stay_first(&mut self) {
-        let heard = self.changes.heard();
+    fn restore_filter_order(&mut self) {
+        let changed = self.monitor.has_changed();
         let now = boot_now();
-        let due = now.since_ns(self.looked) >= LOOK_NS;
-        if heard || self.unsure && due {
+        let due = now.since_ns(self.checked_at) >= ORDER_CHECK_INTERVAL_NS;
+        if changed || self.needs_recheck && due {
             let kept = self.attach_all();
-            let put = kept.and_then(|kept| kept.iter().try_for_each(|interface| self.put_filters_first(interface)));
-            self.unsure = put.is_err();
+            let result = kept.and_then(|kept| kept.iter().try_for_each(|interface| self.move_filters_first(interface)));
+            self.needs_recheck = result.is_err();
         }
         // One with each renewal.
-        if std::mem::replace(&mut self.serves, true)
-            && let Some((index, name)) = self.not_in_front.pop_first()
+        if std::mem::replace(&mut self.has_opened, true)
+            && let Some((index, name)) = self.tcx_pending.pop_first()
         {
-            self.put_in_front(index, name);
+            self.attach_tcx(index, name);
         }
         if due {
-            self.looked = now;
-            let passed = |(name, links): &(String, Vec<SchedClassifierLink>)| {
-                let behind =
-                    |(direction, at)| place::in_front(name, at, &program_name(&self.name, direction)) == Place::Behind;
+            self.checked_at = now;
+            let overtaken = |(name, links): &(String, Vec<SchedClassifierLink>)| {
+                let behind = |(direction, attach_type)| {
+                    filter_order::tcx_position(name, attach_type, &program_name(&self.name, direction))
+                        == FilterPosition::Behind
+                };
                 !links.is_empty() && DIRECTIONS.into_iter().any(behind)
             };
-            let passed: Vec<(u32, String)> = self
-                .in_front
+            let overtaken: Vec<(u32, String)> = self
+                .tcx_links
                 .iter()
-                .filter(|(_, front)| passed(front))
+                .filter(|(_, entry)| overtaken(entry))
                 .map(|(index, (name, _))| (*index, name.clone()))
                 .collect();
-            passed.into_iter().for_each(|(index, name)| self.put_in_front(index, name));
+            overtaken.into_iter().for_each(|(index, name)| self.attach_tcx(index, name));
         }
     }
 
     /// Never without a filter in between: another one of the same program holds its place meanwhile.
-    fn put_filters_first(&mut self, interface: &Interface) -> io::Result<()> {
-        for (direction, at) in DIRECTIONS {
-            let own = TcHandle::from(self.name.number());
-            match place::among_filters(interface, at, &program_name(&self.name, direction))? {
-                Place::First => {}
-                Place::Gone => {
-                    add_queue(interface)?;
-                    std::mem::forget(self.put_filter(interface, direction, at, own)?);
+    fn move_filters_first(&mut self, interface: &Interface) -> io::Result<()> {
+        for (direction, attach_type) in DIRECTIONS {
+            let handle = TcHandle::from(self.name.filter_handle());
+            match filter_order::tc_position(interface, attach_type, &program_name(&self.name, direction))? {
+                FilterPosition::First => {}
+                FilterPosition::Missing => {
+                    add_clsact(interface)?;
+                    std::mem::forget(self.attach_filter(interface, direction, attach_type, handle)?);
                 }
-                Place::Behind => {
-                    let meanwhile = self.put_filter(interface, direction, at, TcHandle::AUTO_ASSIGN)?;
+                FilterPosition::Behind => {
+                    let temporary = self.attach_filter(interface, direction, attach_type, TcHandle::AUTO_ASSIGN)?;
                     // Dropped, it takes the filter away.
-                    drop(SchedClassifierLink::attached(&interface.name, at, PRIORITY, own, None)?);
-                    std::mem::forget(self.put_filter(interface, direction, at, own)?);
-                    drop(meanwhile);
+                    drop(SchedClassifierLink::attached(&interface.name, attach_type, PRIORITY, handle, None)?);
+                    std::mem::forget(self.attach_filter(interface, direction, attach_type, handle)?);
+                    drop(temporary);
                 }
             }
         }
         Ok(())
     }
 
-    fn put_filter(
+    fn attach_filter(
         &mut self,
         interface: &Interface,
         direction: Direction,
-        at: TcAttachType,
+        attach_type: TcAttachType,
         handle: TcHandle,
     ) -> io::Result<SchedClassifierLink> {
         let program = program(&mut self.ebpf, &program_name(&self.name, direction))?;
         let options = TcAttachOptions::Netlink(NlOptions { priority: PRIORITY, handle, classid: None });
-        let link = program.attach_with_options(&interface.name, at, options).map_err(to_io)?;
+        let link = program.attach_with_options(&interface.name, attach_type, options).map_err(to_io)?;
         program.take_link(link).map_err(to_io)
     }
 
     fn attach(&mut self, interface: &Interface) -> io::Result<Vec<SchedClassifierLink>> {
-        add_queue(interface)?;
+        add_clsact(interface)?;
         // The handle is the node's own: where an earlier life's filter is, the kernel refuses a second one.
-        let handle = TcHandle::from(self.name.number());
-        let put = |(direction, at)| {
-            self.put_filter(interface, direction, at, handle).map_err(|error| match (error.kind(), direction) {
-                // The remains of a life always have the filter of this direction: it comes first and goes last.
-                (io::ErrorKind::AlreadyExists, Direction::In) => io::Error::new(
-                    error.kind(),
-                    "an earlier life left gates of this name; they have to be removed first",
-                ),
-                // The old ingress queue takes a filter for egress and calls it at ingress.
-                (io::ErrorKind::AlreadyExists, Direction::Out) => {
-                    io::Error::new(io::ErrorKind::Unsupported, "it has an ingress queue instead of clsact")
+        let handle = TcHandle::from(self.name.filter_handle());
+        let attach_one = |(direction, attach_type)| {
+            self.attach_filter(interface, direction, attach_type, handle).map_err(|error| {
+                match (error.kind(), direction) {
+                    // The remains of a life always have the filter of this direction: it comes first and goes last.
+                    (io::ErrorKind::AlreadyExists, Direction::In) => io::Error::new(
+                        error.kind(),
+                        "an earlier life left gates of this name; they have to be removed first",
+                    ),
+                    // The old ingress queue takes a filter for egress and calls it at ingress.
+                    (io::ErrorKind::AlreadyExists, Direction::Out) => {
+                        io::Error::new(io::ErrorKind::Unsupported, "it has an ingress queue instead of clsact")
+                    }
+                    _ => error,
                 }
-                _ => error,
             })
         };
-        DIRECTIONS.into_iter().map(put).collect()
+        DIRECTIONS.into_iter().map(attach_one).collect()
     }
 
     /// What is shut no longer follows the deadline. Should the kernel refuse, the next renewal tries again before it renews anything.
     fn shut_in_kernel(&mut self) -> io::Result<()> {
-        let renewed: BTreeSet<IpAddr> = self.guarded.renewed().collect();
-        let shut: Vec<IpAddr> = self.following.difference(&renewed).copied().collect();
+        let renewable: BTreeSet<IpAddr> = self.guarded.renewable().collect();
+        let shut: Vec<IpAddr> = self.following.difference(&renewable).copied().collect();
         for address in shut {
-            self.put(address, SHUT)?;
+            self.set_state(address, SHUT)?;
             self.following.remove(&address);
         }
         Ok(())
     }
 
-    fn put(&mut self, address: IpAddr, value: u64) -> io::Result<()> {
+    fn set_state(&mut self, address: IpAddr, value: u64) -> io::Result<()> {
         self.addresses.insert(key(address), value, 0).map_err(to_io)
     }
 }
@@ -264,7 +270,7 @@ impl Gate for Strict {
     fn guard(&mut self, address: IpAddr) -> io::Result<()> {
         let address = self.guarded.check_new(address)?;
         self.attach_all()?;
-        self.put(address, SHUT)?;
+        self.set_state(address, SHUT)?;
         self.guarded.add(address);
         Ok(())
     }
@@ -277,23 +283,23 @@ impl Gate for Strict {
         if deadline <= boot_now() {
             return Ok(());
         }
-        let new: Vec<IpAddr> = self.guarded.renewed().filter(|address| !self.following.contains(address)).collect();
+        let new: Vec<IpAddr> = self.guarded.renewable().filter(|address| !self.following.contains(address)).collect();
         for address in new {
-            self.put(address, FOLLOWS)?;
+            self.set_state(address, FOLLOWS_DEADLINE)?;
             self.following.insert(address);
         }
-        self.stay_first();
+        self.restore_filter_order();
         Ok(())
     }
 
     fn shut(&mut self, address: IpAddr) -> io::Result<()> {
-        let address = self.guarded.check_known(address)?;
+        let address = self.guarded.check_guarded(address)?;
         self.guarded.shut(address);
         self.shut_in_kernel()
     }
 
     fn forget(&mut self, address: IpAddr) -> io::Result<()> {
-        let address = self.guarded.check_known(address)?;
+        let address = self.guarded.check_guarded(address)?;
         self.addresses.remove(&key(address)).map_err(to_io)?;
         self.following.remove(&address);
         self.guarded.remove(address);
@@ -308,7 +314,7 @@ impl Gate for Strict {
 }
 
 /// One that is there may belong to another program.
-fn add_queue(interface: &Interface) -> io::Result<()> {
+fn add_clsact(interface: &Interface) -> io::Result<()> {
     match tc::qdisc_add_clsact(&interface.name).map_err(to_io) {
         Err(error) if error.kind() != io::ErrorKind::AlreadyExists => Err(error),
         _ => Ok(()),
@@ -317,14 +323,15 @@ fn add_queue(interface: &Interface) -> io::Result<()> {
 
 /// Takes the filters of that name off every interface; programs and maps end with them. The empty clsact queue stays: it may
 /// belong to another program.
-pub fn remove_remains(name: &GateName) -> io::Result<()> {
+pub fn remove_leftovers(name: &GateName) -> io::Result<()> {
     interfaces::list()?.iter().try_for_each(|(interface, _)| detach(name, interface))
 }
 
 /// No such filter there is fine.
 fn detach(name: &GateName, interface: &Interface) -> io::Result<()> {
-    for (direction, at) in DIRECTIONS.into_iter().rev() {
-        let removed = tc::qdisc_detach_program(&interface.name, at, &program_name(name, direction)).map_err(to_io);
+    for (direction, attach_type) in DIRECTIONS.into_iter().rev() {
+        let removed =
+            tc::qdisc_detach_program(&interface.name, attach_type, &program_name(name, direction)).map_err(to_io);
         match removed {
             Err(error) if !is_gone(&error) && error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}
@@ -335,7 +342,7 @@ fn detach(name: &GateName, interface: &Interface) -> io::Result<()> {
 
 fn load(name: &GateName) -> io::Result<Ebpf> {
     // Without the kernel's type information: the filter uses none, and reading it takes longer than all the rest.
-    let mut ebpf = EbpfLoader::new().btf(None).load(&object::write(name)?).map_err(to_io)?;
+    let mut ebpf = EbpfLoader::new().btf(None).load(&elf::write(name)?).map_err(to_io)?;
     for (direction, _) in DIRECTIONS {
         program(&mut ebpf, &program_name(name, direction))?.load().map_err(to_io)?;
     }

@@ -1,10 +1,10 @@
 //! The filter beside a model of it in Rust: frames made up and cut off at chance, run by the kernel.
 
-use super::filter::{ADDRESSES, DEADLINE, DROP, Direction, FOLLOWS, NO_OPINION, SHUT};
+use super::filter::{ADDRESSES_MAP, DEADLINE_MAP, DROP, Direction, FOLLOWS_DEADLINE, NEXT_FILTER, SHUT};
 use super::{DIRECTIONS, key, load, program};
 use crate::GateName;
 use crate::clock::boot_now;
-use crate::strict::object::program_name;
+use crate::strict::elf::program_name;
 use aya::Ebpf;
 use aya::maps::{Array, HashMap};
 use aya::programs::{TestRun, TestRunOptions};
@@ -55,7 +55,7 @@ fn model(direction: Direction, frame: &[u8]) -> i32 {
         }
         _ => false,
     };
-    if dropped { DROP } else { NO_OPINION }
+    if dropped { DROP } else { NEXT_FILTER }
 }
 
 /// A frame that has something to do with the filter, most of the time.
@@ -63,9 +63,9 @@ fn random_frame(rng: &mut fastrand::Rng) -> Vec<u8> {
     let mut frame: Vec<u8> = (0..rng.usize(ETHERNET_LENGTH..200)).map(|_| rng.u8(..)).collect();
     let kinds: [[u8; 2]; 6] = [[0x08, 0x00], [0x86, 0xdd], [0x86, 0xdd], [0x08, 0x06], [0x81, 0x00], [rng.u8(..), 7]];
     frame[12..14].copy_from_slice(&kinds[rng.usize(..kinds.len())]);
-    let write = |frame: &mut Vec<u8>, at: usize, bytes: &[u8]| {
-        if let Some(place) = frame.get_mut(ETHERNET_LENGTH + at..ETHERNET_LENGTH + at + bytes.len()) {
-            place.copy_from_slice(bytes);
+    let write = |frame: &mut Vec<u8>, offset: usize, bytes: &[u8]| {
+        if let Some(slot) = frame.get_mut(ETHERNET_LENGTH + offset..ETHERNET_LENGTH + offset + bytes.len()) {
+            slot.copy_from_slice(bytes);
         }
     };
     match [frame[12], frame[13]] {
@@ -80,15 +80,15 @@ fn random_frame(rng: &mut fastrand::Rng) -> Vec<u8> {
         _ if rng.u8(..8) > 0 => write(&mut frame, 0, &[0, 1, 8, 0, 6, 4]),
         _ => {}
     }
-    let places: &[usize] = match frame[12..14] {
+    let offsets: &[usize] = match frame[12..14] {
         [0x08, 0x00] => &[12, 16],
         [0x86, 0xdd] => &[8, 24, 48],
         _ => &[14, 24],
     };
-    for at in places {
+    for offset in offsets {
         match guarded()[rng.usize(..4)].0 {
-            IpAddr::V4(v4) if frame[12] == 0x08 => write(&mut frame, *at, &v4.octets()),
-            IpAddr::V6(v6) if frame[12] == 0x86 => write(&mut frame, *at, &v6.octets()),
+            IpAddr::V4(v4) if frame[12] == 0x08 => write(&mut frame, *offset, &v4.octets()),
+            IpAddr::V6(v6) if frame[12] == 0x86 => write(&mut frame, *offset, &v6.octets()),
             _ => {}
         }
     }
@@ -96,13 +96,13 @@ fn random_frame(rng: &mut fastrand::Rng) -> Vec<u8> {
 }
 
 /// The programs with the guarded addresses in their maps, or why not.
-fn loaded() -> io::Result<Ebpf> {
+fn load_with_addresses() -> io::Result<Ebpf> {
     let mut ebpf = load(&GateName::new("00000000f022")?)?;
     {
         let mut addresses =
-            HashMap::<_, [u8; 16], u64>::try_from(ebpf.map_mut(ADDRESSES).expect("a map")).expect("its type");
+            HashMap::<_, [u8; 16], u64>::try_from(ebpf.map_mut(ADDRESSES_MAP).expect("a map")).expect("its type");
         for (known, open) in guarded() {
-            addresses.insert(key(known), if open { FOLLOWS } else { SHUT }, 0).expect("room");
+            addresses.insert(key(known), if open { FOLLOWS_DEADLINE } else { SHUT }, 0).expect("room");
         }
     }
     set_deadline(&mut ebpf, u64::MAX);
@@ -110,7 +110,7 @@ fn loaded() -> io::Result<Ebpf> {
 }
 
 fn set_deadline(ebpf: &mut Ebpf, deadline: u64) {
-    let mut map = Array::<_, u64>::try_from(ebpf.map_mut(DEADLINE).expect("a map")).expect("its type");
+    let mut map = Array::<_, u64>::try_from(ebpf.map_mut(DEADLINE_MAP).expect("a map")).expect("its type");
     map.set(0, deadline, 0).expect("one deadline");
 }
 
@@ -122,49 +122,51 @@ fn run(ebpf: &mut Ebpf, direction: Direction, frame: &[u8]) -> Option<i32> {
     program.test_run(options).ok().map(|result| result.return_value.cast_signed())
 }
 
-fn loaded_or_skipped() -> Option<Ebpf> {
-    loaded().map_err(|error| lab::skip(format!("run it as root to load programs into the kernel ({error})"))).ok()
+fn load_or_skip() -> Option<Ebpf> {
+    load_with_addresses()
+        .map_err(|error| lab::skip(format!("run it as root to load programs into the kernel ({error})")))
+        .ok()
 }
 
 #[test]
-fn the_filter_does_what_the_model_says() {
-    let Some(mut ebpf) = loaded_or_skipped() else { return };
+fn filter_matches_model() {
+    let Some(mut ebpf) = load_or_skip() else { return };
     let mut rng = fastrand::Rng::with_seed(20_261_123);
-    let (mut dropped, mut refused) = (0, 0);
+    let (mut dropped, mut rejected) = (0, 0);
     for _ in 0..FRAMES {
         let frame = random_frame(&mut rng);
         for (direction, _) in DIRECTIONS {
-            let Some(said) = run(&mut ebpf, direction, &frame) else {
-                refused += 1;
+            let Some(verdict) = run(&mut ebpf, direction, &frame) else {
+                rejected += 1;
                 continue;
             };
-            assert_eq!(said, model(direction, &frame), "{direction:?} {frame:02x?}");
-            dropped += u32::from(said == DROP);
+            assert_eq!(verdict, model(direction, &frame), "{direction:?} {frame:02x?}");
+            dropped += u32::from(verdict == DROP);
         }
     }
     // Neither all nor nothing: the frames reach the filter's branches.
     assert!((FRAMES / 5..FRAMES * 3 / 2).contains(&dropped), "{dropped} of {FRAMES} frames dropped");
-    assert!(refused < FRAMES / 5, "{refused} of {FRAMES} frames were not taken");
-    println!("{dropped} dropped, {refused} not taken, of {} runs", FRAMES * 2);
+    assert!(rejected < FRAMES / 5, "{rejected} of {FRAMES} frames were not taken");
+    println!("{dropped} dropped, {rejected} not taken, of {} runs", FRAMES * 2);
 }
 
 #[test]
-fn the_deadline_is_the_first_instant_that_is_shut() {
-    let Some(mut ebpf) = loaded_or_skipped() else { return };
+fn gate_shuts_exactly_at_the_deadline() {
+    let Some(mut ebpf) = load_or_skip() else { return };
     let mut frame = vec![0; 34];
     frame[12..15].copy_from_slice(&[0x08, 0x00, 0x45]);
     frame[30..34].copy_from_slice(&[10, 9, 0, 101]);
-    let mut said = |deadline: u64| {
+    let mut verdict = |deadline: u64| {
         set_deadline(&mut ebpf, deadline);
         run(&mut ebpf, Direction::In, &frame)
     };
-    assert_eq!(said(boot_now().0 + 10_000_000_000), Some(NO_OPINION));
-    assert_eq!(said(boot_now().0), Some(DROP));
-    assert_eq!(said(0), Some(DROP));
-    assert_eq!(said(u64::MAX), Some(NO_OPINION));
+    assert_eq!(verdict(boot_now().0 + 10_000_000_000), Some(NEXT_FILTER));
+    assert_eq!(verdict(boot_now().0), Some(DROP));
+    assert_eq!(verdict(0), Some(DROP));
+    assert_eq!(verdict(u64::MAX), Some(NEXT_FILTER));
 }
 
 #[test]
-fn a_mapped_address_is_the_ipv4_address() {
+fn ipv4_key_is_the_mapped_address() {
     assert_eq!(key(address("10.9.0.100")), Ipv6Addr::from([0, 0, 0, 0, 0, 0xffff, 0x0a09, 0x0064]).octets());
 }

@@ -8,14 +8,14 @@ use std::time::{Duration, Instant};
 /// What a process started again is to be.
 pub const ROLE: &str = "GATE_TEST_ROLE";
 /// Begins the lines that are answers, among what the test harness writes.
-const ANSWER: &str = "@ ";
+const REPLY_PREFIX: &str = "@ ";
 /// Far longer than anything here takes.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 pub struct Actor {
     child: Child,
     stdin: ChildStdin,
-    answers: Receiver<String>,
+    replies: Receiver<String>,
 }
 
 impl Actor {
@@ -24,29 +24,29 @@ impl Actor {
     }
 
     /// In a network namespace of its own.
-    pub fn start_elsewhere(role: &str) -> Actor {
-        Actor::start_through(role, "-n")
+    pub fn start_in_new_netns(role: &str) -> Actor {
+        Actor::start_with_unshare(role, "-n")
     }
 
     /// An owner without rights in this network namespace.
-    pub fn start_without_rights() -> Actor {
-        Actor::start_through("owner", "-U")
+    pub fn start_unprivileged() -> Actor {
+        Actor::start_with_unshare("owner", "-U")
     }
 
     /// An owner in a network namespace of its own which is root there only: it may make tables, and load no programs.
-    pub fn start_with_rights_to_tables() -> Actor {
-        Actor::start_through("owner", "-Urn")
+    pub fn start_in_user_namespace() -> Actor {
+        Actor::start_with_unshare("owner", "-Urn")
     }
 
     /// An owner whose boot clock is a day ahead of the kernel's, where a time namespace can be made.
-    pub fn start_with_another_clock() -> Option<Actor> {
+    pub fn start_in_time_namespace() -> Option<Actor> {
         const FLAGS: &str = "--time --fork --boottime 86400";
         let possible = Command::new("unshare").args(FLAGS.split(' ')).arg("true").output();
-        possible.is_ok_and(|output| output.status.success()).then(|| Actor::start_through("owner", FLAGS))
+        possible.is_ok_and(|output| output.status.success()).then(|| Actor::start_with_unshare("owner", FLAGS))
     }
 
     /// In namespaces that unshare(1) makes for these flags.
-    fn start_through(role: &str, flags: &str) -> Actor {
+    fn start_with_unshare(role: &str, flags: &str) -> Actor {
         let mut command = Command::new("unshare");
         command.args(flags.split(' ')).arg(std::env::current_exe().expect("this program has a path"));
         Actor::spawn(role, command)
@@ -62,18 +62,18 @@ impl Actor {
             .expect("the role starts");
         let stdin = child.stdin.take().expect("a pipe");
         let stdout = BufReader::new(child.stdout.take().expect("a pipe"));
-        let (sender, answers) = channel();
+        let (sender, replies) = channel();
         std::thread::spawn(move || {
             for line in stdout.lines().map_while(Result::ok) {
-                if let Some(answer) = line.strip_prefix(ANSWER)
-                    && sender.send(answer.to_string()).is_err()
+                if let Some(reply) = line.strip_prefix(REPLY_PREFIX)
+                    && sender.send(reply.to_string()).is_err()
                 {
                     break;
                 }
             }
         });
-        let mut actor = Actor { child, stdin, answers };
-        assert_eq!(actor.answer(), "ready", "the role {role}");
+        let mut actor = Actor { child, stdin, replies };
+        assert_eq!(actor.receive(), "ready", "the role {role}");
         actor
     }
 
@@ -82,19 +82,19 @@ impl Actor {
     }
 
     /// Says a line and returns the answer.
-    pub fn ask(&mut self, line: &str) -> String {
-        self.say(line);
-        self.answer()
+    pub fn call(&mut self, line: &str) -> String {
+        self.send(line);
+        self.receive()
     }
 
-    pub fn say(&mut self, line: &str) {
+    pub fn send(&mut self, line: &str) {
         writeln!(self.stdin, "{line}").expect("the role listens");
     }
 
-    pub fn answer(&mut self) -> String {
-        match self.answers.recv_timeout(PATIENCE) {
-            Ok(answer) => answer,
-            Err(RecvTimeoutError::Timeout) => panic!("no answer within {PATIENCE:?}"),
+    pub fn receive(&mut self) -> String {
+        match self.replies.recv_timeout(TIMEOUT) {
+            Ok(reply) => reply,
+            Err(RecvTimeoutError::Timeout) => panic!("no answer within {TIMEOUT:?}"),
             Err(RecvTimeoutError::Disconnected) => panic!("the role ended"),
         }
     }
@@ -107,7 +107,7 @@ impl Actor {
     /// Whether the kernel says that all its threads are stopped.
     pub fn is_stopped(&self) -> bool {
         let stat = std::fs::read_to_string(format!("/proc/{}/stat", self.pid())).expect("the role is there");
-        stat.rsplit(") ").next().is_some_and(|rest| rest.starts_with('T'))
+        stat.rsplit(") ").next().is_some_and(|fields| fields.starts_with('T'))
     }
 
     pub fn kill(&mut self) {
@@ -125,20 +125,20 @@ impl Drop for Actor {
 }
 
 /// In a role: answers each line with what `answer` says, until the test ends.
-pub fn serve(mut answer: impl FnMut(&str, &str) -> String) {
-    println!("\n{ANSWER}ready");
+pub fn serve(mut handler: impl FnMut(&str, &str) -> String) {
+    println!("\n{REPLY_PREFIX}ready");
     for line in std::io::stdin().lines() {
         let Ok(line) = line else { return };
-        let (verb, rest) = line.split_once(' ').unwrap_or((&line, ""));
-        println!("\n{ANSWER}{}", answer(verb, rest));
+        let (verb, args) = line.split_once(' ').unwrap_or((&line, ""));
+        println!("\n{REPLY_PREFIX}{}", handler(verb, args));
     }
 }
 
 /// Waits until `condition` holds.
-pub fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
-    let begun = Instant::now();
+pub fn wait_until(description: &str, mut condition: impl FnMut() -> bool) {
+    let started_at = Instant::now();
     while !condition() {
-        assert!(begun.elapsed() < PATIENCE, "not within {PATIENCE:?}: {what}");
+        assert!(started_at.elapsed() < TIMEOUT, "not within {TIMEOUT:?}: {description}");
         std::thread::sleep(Duration::from_millis(1));
     }
 }

@@ -1,8 +1,8 @@
 //! What both forms must do.
 
 use crate::actor::{Actor, wait_until};
-use crate::lab::{BOTH, LEASE_MS, Lab, NAME, V4, V6, add_address, wait_until_boot};
-use crate::namespace::{NODE_LINK, NODE_V4, NODE_V6, cable, ip};
+use crate::fixture::{BOTH_ADDRESSES, Fixture, LEASE_MS, NAME, V4, V6, add_address, wait_until_boot};
+use crate::namespace::{NODE_LINK, NODE_V4, NODE_V6, connect_client, ip};
 use crate::owner::boot_now;
 use gate::{Form, GateName};
 use rustix::process::Signal;
@@ -13,200 +13,200 @@ use std::process::Command;
 const SECOND_NAME: &str = "ffffffffffff";
 const MS: u64 = 1_000_000;
 
-pub fn shut_after_guard_and_open_after_renewal(form: Form) {
-    let mut lab = Lab::serving(form, &BOTH);
-    lab.assert_silent(&BOTH);
-    lab.open_ms(10_000);
-    lab.wait_until_served(&BOTH);
-    lab.own("shut_all");
-    lab.assert_silent(&BOTH);
-    lab.open_ms(10_000);
-    lab.assert_silent(&BOTH);
+pub fn address_is_shut_after_guard_and_open_after_renewal(form: Form) {
+    let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
+    fixture.assert_silent(&BOTH_ADDRESSES);
+    fixture.open_ms(10_000);
+    fixture.wait_until_served(&BOTH_ADDRESSES);
+    fixture.call_owner("shut_all");
+    fixture.assert_silent(&BOTH_ADDRESSES);
+    fixture.open_ms(10_000);
+    fixture.assert_silent(&BOTH_ADDRESSES);
 }
 
 /// All user space that belongs to the gate is stopped; the service goes on by itself, and the client too.
-pub fn ends_at_the_deadline_while_the_owner_is_stopped(form: Form) {
-    let mut lab = Lab::serving(form, &BOTH);
-    for address in BOTH {
-        lab.service.ask(&format!("send {address}"));
-        lab.service.ask(&format!("announce {address}"));
+pub fn gate_shuts_at_deadline_while_owner_is_stopped(form: Form) {
+    let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
+    for address in BOTH_ADDRESSES {
+        fixture.service.call(&format!("send {address}"));
+        fixture.service.call(&format!("announce {address}"));
     }
     let mut worst_ms = i64::MIN;
     for _ in 0..5 {
-        let deadline = lab.open_ms(LEASE_MS);
-        lab.owner.signal(Signal::STOP);
-        wait_until("the owner is stopped", || lab.owner.is_stopped());
+        let deadline = fixture.open_ms(LEASE_MS);
+        fixture.owner.signal(Signal::STOP);
+        wait_until("the owner is stopped", || fixture.owner.is_stopped());
         // The test would also pass if traffic ended long before.
         wait_until_boot(deadline - LEASE_MS / 2 * MS);
-        lab.wait_until_served(&BOTH);
+        fixture.wait_until_served(&BOTH_ADDRESSES);
         wait_until_boot(deadline + 30 * MS);
-        for address in BOTH {
-            worst_ms = worst_ms.max((lab.heard(address).last_ns() as i64 - deadline as i64) / MS as i64);
+        for address in BOTH_ADDRESSES {
+            worst_ms = worst_ms.max((fixture.traffic(address).last_ns() as i64 - deadline as i64) / MS as i64);
         }
-        lab.assert_silent(&BOTH);
-        lab.owner.signal(Signal::CONT);
+        fixture.assert_silent(&BOTH_ADDRESSES);
+        fixture.owner.signal(Signal::CONT);
     }
     println!("\nmeasured: {form:?}: the last frame came {worst_ms} ms after the deadline, at worst of 5");
 }
 
-pub fn stays_shut_when_the_owner_was_killed(form: Form) {
-    let mut lab = Lab::serving(form, &BOTH);
-    let deadline = lab.open_ms(LEASE_MS);
-    lab.wait_until_served(&BOTH);
-    lab.owner.kill();
+pub fn gate_stays_shut_after_owner_is_killed(form: Form) {
+    let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
+    let deadline = fixture.open_ms(LEASE_MS);
+    fixture.wait_until_served(&BOTH_ADDRESSES);
+    fixture.owner.kill();
     wait_until_boot(deadline + 30 * MS);
-    lab.assert_silent(&BOTH);
-    let refusal = Actor::start("owner").ask(&format!("create {form:?} {NAME}"));
+    fixture.assert_silent(&BOTH_ADDRESSES);
+    let refusal = Actor::start("owner").call(&format!("create {form:?} {NAME}"));
     assert!(refusal.starts_with("error AlreadyExists"), "{refusal}");
-    lab.assert_silent(&BOTH);
+    fixture.assert_silent(&BOTH_ADDRESSES);
     let name = GateName::new(NAME).expect("a name");
-    gate::remove_remains(&name).expect("remains can be removed");
+    gate::remove_leftovers(&name).expect("remains can be removed");
     // The addresses are still on the machine: nothing else was holding them back.
-    lab.wait_until_served(&BOTH);
-    gate::remove_remains(&name).expect("nothing there is fine");
-    lab.owner = Actor::start("owner");
-    lab.own(&format!("create {form:?} {NAME}"));
+    fixture.wait_until_served(&BOTH_ADDRESSES);
+    gate::remove_leftovers(&name).expect("nothing there is fine");
+    fixture.owner = Actor::start("owner");
+    fixture.call_owner(&format!("create {form:?} {NAME}"));
 }
 
 pub fn two_addresses_are_independent(form: Form) {
     let second = ["10.9.0.101", "fd09::101"];
-    let mut lab = Lab::serving(form, &BOTH);
-    lab.open_ms(20_000);
-    lab.wait_until_served(&BOTH);
+    let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
+    fixture.open_ms(20_000);
+    fixture.wait_until_served(&BOTH_ADDRESSES);
     for address in second {
-        lab.own(&format!("guard {address}"));
-        lab.serve(address);
+        fixture.call_owner(&format!("guard {address}"));
+        fixture.serve(address);
     }
     // Open for the others is not open for these.
-    lab.assert_silent(&second);
-    lab.open_ms(20_000);
-    lab.wait_until_served(&second);
-    for address in BOTH {
-        lab.own(&format!("shut {address}"));
+    fixture.assert_silent(&second);
+    fixture.open_ms(20_000);
+    fixture.wait_until_served(&second);
+    for address in BOTH_ADDRESSES {
+        fixture.call_owner(&format!("shut {address}"));
     }
-    lab.assert_silent(&BOTH);
-    lab.wait_until_served(&second);
-    lab.open_ms(20_000);
-    lab.assert_silent(&BOTH);
-    lab.own("open_ms 0");
-    lab.assert_silent(&second);
+    fixture.assert_silent(&BOTH_ADDRESSES);
+    fixture.wait_until_served(&second);
+    fixture.open_ms(20_000);
+    fixture.assert_silent(&BOTH_ADDRESSES);
+    fixture.call_owner("open_ms 0");
+    fixture.assert_silent(&second);
     for address in second {
-        lab.own(&format!("forget {address}"));
+        fixture.call_owner(&format!("forget {address}"));
     }
     // No longer guarded: as reachable as any address.
-    lab.wait_until_served(&second);
-    lab.assert_silent(&BOTH);
-    for address in BOTH {
-        lab.own(&format!("forget {address}"));
-        lab.own(&format!("guard {address}"));
+    fixture.wait_until_served(&second);
+    fixture.assert_silent(&BOTH_ADDRESSES);
+    for address in BOTH_ADDRESSES {
+        fixture.call_owner(&format!("forget {address}"));
+        fixture.call_owner(&format!("guard {address}"));
     }
-    lab.assert_silent(&BOTH);
-    lab.open_ms(20_000);
-    lab.wait_until_served(&BOTH);
+    fixture.assert_silent(&BOTH_ADDRESSES);
+    fixture.open_ms(20_000);
+    fixture.wait_until_served(&BOTH_ADDRESSES);
 }
 
-pub fn a_renewal_opens_neither_late_nor_beyond(form: Form) {
-    let mut lab = Lab::serving(form, &BOTH);
-    lab.own(&format!("open_at {}", boot_now() - 1));
-    lab.own("open_at 0");
-    lab.assert_silent(&BOTH);
-    lab.open_ms(20_000);
-    lab.wait_until_served(&BOTH);
+pub fn renewal_never_opens_past_its_deadline(form: Form) {
+    let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
+    fixture.call_owner(&format!("open_at {}", boot_now() - 1));
+    fixture.call_owner("open_at 0");
+    fixture.assert_silent(&BOTH_ADDRESSES);
+    fixture.open_ms(20_000);
+    fixture.wait_until_served(&BOTH_ADDRESSES);
     // An earlier deadline replaces a later one.
-    let deadline = lab.open_ms(200);
+    let deadline = fixture.open_ms(200);
     wait_until_boot(deadline + 30 * MS);
-    lab.assert_silent(&BOTH);
+    fixture.assert_silent(&BOTH_ADDRESSES);
     // Renewed again and again, it is never shut in between.
-    let begun = boot_now();
-    let mut last = lab.open_ms(LEASE_MS);
-    lab.wait_until_served(&BOTH);
-    while boot_now() < begun + 2 * LEASE_MS * MS {
+    let started_at = boot_now();
+    let mut last = fixture.open_ms(LEASE_MS);
+    fixture.wait_until_served(&BOTH_ADDRESSES);
+    while boot_now() < started_at + 2 * LEASE_MS * MS {
         wait_until_boot(last - LEASE_MS * 2 / 3 * MS);
-        last = lab.open_ms(LEASE_MS);
-        lab.wait_until_served(&BOTH);
+        last = fixture.open_ms(LEASE_MS);
+        fixture.wait_until_served(&BOTH_ADDRESSES);
     }
-    lab.own("open_at 0");
-    lab.assert_silent(&BOTH);
+    fixture.call_owner("open_at 0");
+    fixture.assert_silent(&BOTH_ADDRESSES);
 }
 
 /// An address is not shut for the moment in which it is renewed.
 pub fn renewals_lose_no_packets(form: Form) {
-    let mut lab = Lab::serving(form, &BOTH);
-    lab.open_ms(10_000);
-    lab.wait_until_served(&BOTH);
-    lab.client.ask("reset");
-    lab.own("keep_open_ms 2000");
-    for address in BOTH {
-        let heard = lab.heard(address);
+    let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
+    fixture.open_ms(10_000);
+    fixture.wait_until_served(&BOTH_ADDRESSES);
+    fixture.client.call("reset");
+    fixture.call_owner("keep_open_ms 2000");
+    for address in BOTH_ADDRESSES {
+        let traffic = fixture.traffic(address);
         // Answers that are on their way are no loss, and an advertisement from the address is a packet besides.
-        let lost = heard.probes.saturating_sub(heard.packets.min(heard.claims));
-        println!("\nmeasured: {form:?}: {address}: {lost} answers of {} missing in 200 renewals", heard.probes);
-        assert!(lost <= heard.probes / 50, "{address}: {heard:?}");
+        let lost = traffic.probes.saturating_sub(traffic.packets.min(traffic.claims));
+        println!("\nmeasured: {form:?}: {address}: {lost} answers of {} missing in 200 renewals", traffic.probes);
+        assert!(lost <= traffic.probes / 50, "{address}: {traffic:?}");
     }
 }
 
-pub fn other_traffic_is_left_alone(form: Form) {
-    let mut lab = Lab::serving(form, &BOTH);
+pub fn unguarded_traffic_is_unaffected(form: Form) {
+    let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
     for address in [NODE_V4, NODE_V6] {
-        lab.listen_on(address);
+        fixture.listen_on(address);
     }
-    lab.wait_until_served(&[NODE_V4, NODE_V6]);
+    fixture.wait_until_served(&[NODE_V4, NODE_V6]);
     let listener = TcpListener::bind((NODE_V4, 22)).expect("a port");
     let listener_v6 = TcpListener::bind((NODE_V6, 22)).expect("a port");
     for (listener, address) in [(&listener, "10.9.0.1:22"), (&listener_v6, "[fd09::1]:22")] {
-        assert_eq!(lab.client.ask(&format!("tcp {address}")), "Ok(())", "{address}");
+        assert_eq!(fixture.client.call(&format!("tcp {address}")), "Ok(())", "{address}");
         listener.accept().expect("the connection is there");
     }
-    lab.assert_silent(&BOTH);
+    fixture.assert_silent(&BOTH_ADDRESSES);
 }
 
-pub fn a_hundred_addresses_are_renewed(form: Form) {
-    let mut lab = Lab::new(form);
+pub fn renewal_handles_100_addresses(form: Form) {
+    let mut fixture = Fixture::new(form);
     let addresses: Vec<String> =
         (0..50).flat_map(|n| [format!("10.9.0.{}", n + 100), format!("fd09::{:x}", n + 0x100)]).collect();
     for address in &addresses {
-        lab.own(&format!("guard {address}"));
+        fixture.call_owner(&format!("guard {address}"));
         add_address(address);
     }
-    let answer = lab.own("time 101");
-    let mut taken: Vec<u64> = answer.split(' ').map(|us| us.parse().expect("microseconds")).collect();
-    taken.sort_unstable();
+    let reply = fixture.call_owner("time 101");
+    let mut durations_us: Vec<u64> = reply.split(' ').map(|us| us.parse().expect("microseconds")).collect();
+    durations_us.sort_unstable();
     println!(
         "\nmeasured: {form:?}: 100 addresses renewed in {} us (median), {} us at worst of 101",
-        taken[50], taken[100]
+        durations_us[50], durations_us[100]
     );
-    let some = ["10.9.0.149", "fd09::131"];
-    for address in some {
-        lab.listen_on(address);
+    let sample = ["10.9.0.149", "fd09::131"];
+    for address in sample {
+        fixture.listen_on(address);
     }
-    lab.wait_until_served(&some);
-    let deadline = lab.open_ms(LEASE_MS);
+    fixture.wait_until_served(&sample);
+    let deadline = fixture.open_ms(LEASE_MS);
     wait_until_boot(deadline + 30 * MS);
-    lab.assert_silent(&some);
+    fixture.assert_silent(&sample);
 }
 
-pub fn two_names_do_not_touch_each_other(form: Form) {
-    let mut lab = Lab::serving(form, &[V4]);
+pub fn gates_with_different_names_are_independent(form: Form) {
+    let mut fixture = Fixture::serving(form, &[V4]);
     let mut second = Actor::start("owner");
-    assert_eq!(second.ask(&format!("create {form:?} {SECOND_NAME}")), format!("ok {form:?}"));
-    assert_eq!(second.ask(&format!("guard {V6}")), "ok ");
-    lab.serve(V6);
-    lab.open_ms(20_000);
-    lab.wait_until_served(&[V4]);
-    lab.assert_silent(&[V6]);
-    assert!(second.ask("open_ms 20000").starts_with("ok "));
-    lab.wait_until_served(&BOTH);
-    lab.own("shut_all");
-    lab.assert_silent(&[V4]);
-    lab.wait_until_served(&[V6]);
+    assert_eq!(second.call(&format!("create {form:?} {SECOND_NAME}")), format!("ok {form:?}"));
+    assert_eq!(second.call(&format!("guard {V6}")), "ok ");
+    fixture.serve(V6);
+    fixture.open_ms(20_000);
+    fixture.wait_until_served(&[V4]);
+    fixture.assert_silent(&[V6]);
+    assert!(second.call("open_ms 20000").starts_with("ok "));
+    fixture.wait_until_served(&BOTH_ADDRESSES);
+    fixture.call_owner("shut_all");
+    fixture.assert_silent(&[V4]);
+    fixture.wait_until_served(&[V6]);
     second.kill();
-    gate::remove_remains(&GateName::new(SECOND_NAME).expect("a name")).expect("remains can be removed");
-    lab.wait_until_served(&[V6]);
-    lab.assert_silent(&[V4]);
+    gate::remove_leftovers(&GateName::new(SECOND_NAME).expect("a name")).expect("remains can be removed");
+    fixture.wait_until_served(&[V6]);
+    fixture.assert_silent(&[V4]);
 }
 
-pub fn refusals_name_what_is_wrong(form: Form) {
-    let mut lab = Lab::new(form);
+pub fn invalid_calls_return_specific_errors(form: Form) {
+    let mut fixture = Fixture::new(form);
     let refusals = [
         ("guard 127.0.0.1", "error InvalidInput"),
         ("guard 224.0.0.1", "error InvalidInput"),
@@ -220,61 +220,61 @@ pub fn refusals_name_what_is_wrong(form: Form) {
         ("shut_all", "ok"),
         ("open_ms 100", "ok"),
     ];
-    for (line, wanted) in refusals {
-        let answer = lab.owner.ask(line);
-        assert!(answer.starts_with(wanted), "{line}: {answer}");
+    for (line, expected) in refusals {
+        let reply = fixture.owner.call(line);
+        assert!(reply.starts_with(expected), "{line}: {reply}");
     }
 }
 
-pub fn an_interface_that_goes_is_an_error_at_most(form: Form) {
-    let mut lab = Lab::serving(form, &BOTH);
-    lab.open_ms(20_000);
-    lab.wait_until_served(&BOTH);
+pub fn removed_interface_causes_no_panic(form: Form) {
+    let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
+    fixture.open_ms(20_000);
+    fixture.wait_until_served(&BOTH_ADDRESSES);
     ip(&format!("link del {NODE_LINK}"));
     for line in ["open_ms 20000", "guard 10.9.0.101", "shut 10.9.0.100", "forget fd09::100", "shut_all", "open_ms 100"]
     {
-        let answer = lab.owner.ask(line);
-        assert!(answer.starts_with("ok") || answer.starts_with("error"), "{line}: {answer}");
+        let reply = fixture.owner.call(line);
+        assert!(reply.starts_with("ok") || reply.starts_with("error"), "{line}: {reply}");
     }
-    lab.owner.kill();
-    gate::remove_remains(&GateName::new(NAME).expect("a name")).expect("remains can be removed");
+    fixture.owner.kill();
+    gate::remove_leftovers(&GateName::new(NAME).expect("a name")).expect("remains can be removed");
 }
 
-pub fn nothing_to_remove_is_fine(_form: Form) {
-    let _client = cable();
-    gate::remove_remains(&GateName::new(NAME).expect("a name")).expect("nothing there is fine");
+pub fn cleanup_succeeds_without_leftovers(_form: Form) {
+    let _client = connect_client();
+    gate::remove_leftovers(&GateName::new(NAME).expect("a name")).expect("nothing there is fine");
     // A user namespace of its own has no rights over this network namespace.
-    let mut stranger = Actor::start_without_rights();
-    assert_eq!(stranger.ask(&format!("remove_remains {NAME}")), "ok ");
+    let mut unprivileged = Actor::start_unprivileged();
+    assert_eq!(unprivileged.call(&format!("remove_remains {NAME}")), "ok ");
     for form in ["Strict", "Nftables", "best"] {
-        let refusal = stranger.ask(&format!("create {form} {NAME}"));
+        let refusal = unprivileged.call(&format!("create {form} {NAME}"));
         assert!(refusal.starts_with("error PermissionDenied") && refusal.contains("CAP_"), "{refusal}");
     }
 }
 
-pub fn the_best_form_is_taken(form: Form) {
+pub fn best_available_form_is_chosen(form: Form) {
     let mut owner = match form {
         Form::Strict => Actor::start("owner"),
-        Form::Nftables => Actor::start_with_rights_to_tables(),
+        Form::Nftables => Actor::start_in_user_namespace(),
     };
-    assert_eq!(owner.ask(&format!("create best {NAME}")), format!("ok {form:?}"));
-    assert_eq!(owner.ask(&format!("guard {V4}")), "ok ");
+    assert_eq!(owner.call(&format!("create best {NAME}")), format!("ok {form:?}"));
+    assert_eq!(owner.call(&format!("guard {V4}")), "ok ");
 }
 
 /// The old ingress queue and clsact exclude each other, and the program that made the queue needs it.
-pub fn where_no_filter_can_be_put_the_other_form_is_taken(form: Form) {
-    let _client = cable();
-    let tc = |words: &str| Command::new("tc").args(words.split(' ')).output();
+pub fn ingress_qdisc_forces_nftables_fallback(form: Form) {
+    let _client = connect_client();
+    let tc = |args: &str| Command::new("tc").args(args.split(' ')).output();
     match tc(&format!("qdisc add dev {NODE_LINK} ingress")) {
         Ok(output) if output.status.success() => {}
         _ => return lab::skip("tc(8) makes no ingress queue here"),
     }
     let mut owner = Actor::start("owner");
     if form == Form::Strict {
-        let refusal = owner.ask(&format!("create Strict {NAME}"));
+        let refusal = owner.call(&format!("create Strict {NAME}"));
         assert!(refusal.starts_with("error Unsupported") && refusal.contains(NODE_LINK), "{refusal}");
     }
-    assert_eq!(owner.ask(&format!("create best {NAME}")), "ok Nftables");
+    assert_eq!(owner.call(&format!("create best {NAME}")), "ok Nftables");
     let left = tc(&format!("filter show dev {NODE_LINK} ingress")).expect("tc(8) starts").stdout;
     assert!(left.is_empty(), "half a gate is left: {}", String::from_utf8_lossy(&left));
 }
@@ -286,20 +286,20 @@ pub fn kernel_is_at_least(version: (u32, u32)) -> bool {
 }
 
 /// As every reload of a firewall does.
-pub fn a_flush_of_the_ruleset_opens_nothing(form: Form) {
+pub fn ruleset_flush_opens_nothing(form: Form) {
     if form == Form::Nftables && !kernel_is_at_least((6, 9)) {
         return lab::skip("tables that belong to a process and stay need Linux 6.9");
     }
-    let mut lab = Lab::serving(form, &BOTH);
+    let mut fixture = Fixture::serving(form, &BOTH_ADDRESSES);
     match Command::new("nft").args(["flush", "ruleset"]).status() {
         Ok(status) => assert!(status.success(), "nft flush ruleset"),
         Err(_) => return lab::skip("the program nft is missing: apt-get install nftables"),
     }
-    lab.assert_silent(&BOTH);
+    fixture.assert_silent(&BOTH_ADDRESSES);
     if form == Form::Nftables {
-        let refusal = gate::remove_remains(&GateName::new(NAME).expect("a name")).expect_err("the owner lives");
+        let refusal = gate::remove_leftovers(&GateName::new(NAME).expect("a name")).expect_err("the owner lives");
         assert_eq!(refusal.kind(), ErrorKind::PermissionDenied);
     }
-    lab.open_ms(10_000);
-    lab.wait_until_served(&BOTH);
+    fixture.open_ms(10_000);
+    fixture.wait_until_served(&BOTH_ADDRESSES);
 }

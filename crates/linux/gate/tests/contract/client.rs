@@ -1,7 +1,7 @@
 //! The role of the client: asks addresses in every way, and notes when it last heard of each.
 
 use crate::actor::{Actor, serve, wait_until};
-use crate::frames::{self, Says};
+use crate::frames::{self, Observation};
 use crate::namespace::{CLIENT_LINK, CLIENT_MAC, CLIENT_V4, CLIENT_V6, NODE_MAC, NODE_V4, ip};
 use crate::owner::boot_now;
 use crate::service::ECHO_PORT;
@@ -11,26 +11,26 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 /// How often each address is asked.
-const PROBE_EVERY: Duration = Duration::from_millis(2);
+const PROBE_INTERVAL: Duration = Duration::from_millis(2);
 
 /// A mark is a question for the node's own address, from an address that says which mark it is.
 const MARK_BASE: u8 = 200;
 const MARKS: u8 = 50;
 
 #[derive(Default)]
-struct Record {
+struct ProbeState {
     probed: Vec<IpAddr>,
     probes: u64,
     /// How often and when last, in nanoseconds of the boot clock, which all namespaces share.
-    heard: BTreeMap<Says, (u64, u64)>,
+    received: BTreeMap<Observation, (u64, u64)>,
     /// The latest mark that came back, and the one that is awaited.
-    mark_heard: u8,
+    mark_received: u8,
     mark_sent: u8,
 }
 
 /// What the client knows of one address.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Heard {
+pub struct Traffic {
     /// Rounds of probes sent since `reset`.
     pub probes: u64,
     pub packets: u64,
@@ -39,12 +39,12 @@ pub struct Heard {
     pub last_claim_ns: u64,
 }
 
-impl Heard {
-    pub fn of(client: &mut Actor, address: &str) -> Heard {
-        let answer = client.ask(&format!("heard {address}"));
-        let numbers: Vec<u64> = answer.split(' ').map(|number| number.parse().expect("a number")).collect();
-        let [probes, packets, last_packet_ns, claims, last_claim_ns] = numbers[..] else { panic!("{answer}") };
-        Heard { probes, packets, last_packet_ns, claims, last_claim_ns }
+impl Traffic {
+    pub fn query(client: &mut Actor, address: &str) -> Traffic {
+        let reply = client.call(&format!("heard {address}"));
+        let numbers: Vec<u64> = reply.split(' ').map(|number| number.parse().expect("a number")).collect();
+        let [probes, packets, last_packet_ns, claims, last_claim_ns] = numbers[..] else { panic!("{reply}") };
+        Traffic { probes, packets, last_packet_ns, claims, last_claim_ns }
     }
 
     pub fn is_served(&self) -> bool {
@@ -61,8 +61,8 @@ impl Heard {
 }
 
 pub fn run() {
-    let record = Arc::new(Mutex::new(Record::default()));
-    serve(|verb, rest| {
+    let state = Arc::new(Mutex::new(ProbeState::default()));
+    serve(|verb, args| {
         match verb {
             "up" => {
                 ip("link set lo up");
@@ -70,21 +70,21 @@ pub fn run() {
                 ip(&format!("addr add {CLIENT_V6}/64 dev {CLIENT_LINK} nodad"));
                 ip(&format!("link set {CLIENT_LINK} up"));
             }
-            "listen" => listen(&record),
-            "probe" => record.lock().expect("a lock").probed.push(rest.parse().expect("an address")),
+            "listen" => listen(&state),
+            "probe" => state.lock().expect("a lock").probed.push(args.parse().expect("an address")),
             // What was sent before it and waits to be read would count as heard after it: first all that is read.
             "reset" => {
-                let mark = record.lock().expect("a lock").mark_sent % MARKS + 1;
-                record.lock().expect("a lock").mark_sent = mark;
-                wait_until("the mark comes back", || record.lock().expect("a lock").mark_heard == mark);
-                let mut record = record.lock().expect("a lock");
-                record.heard.clear();
-                record.probes = 0;
+                let mark = state.lock().expect("a lock").mark_sent % MARKS + 1;
+                state.lock().expect("a lock").mark_sent = mark;
+                wait_until("the mark comes back", || state.lock().expect("a lock").mark_received == mark);
+                let mut state = state.lock().expect("a lock");
+                state.received.clear();
+                state.probes = 0;
             }
-            "heard" => return heard(&record.lock().expect("a lock"), rest.parse().expect("an address")),
+            "heard" => return format_traffic(&state.lock().expect("a lock"), args.parse().expect("an address")),
             // Through the kernel's own neighbour discovery and a whole connection.
             "tcp" => {
-                let to = rest.parse().expect("address and port");
+                let to = args.parse().expect("address and port");
                 return format!("{:?}", TcpStream::connect_timeout(&to, Duration::from_secs(5)).map(drop));
             }
             _ => panic!("the client does not know {verb}"),
@@ -93,35 +93,35 @@ pub fn run() {
     });
 }
 
-fn heard(record: &Record, address: IpAddr) -> String {
-    let (packets, last_packet) = record.heard.get(&Says::From(address)).copied().unwrap_or_default();
-    let (claims, last_claim) = record.heard.get(&Says::Claims(address)).copied().unwrap_or_default();
-    format!("{} {packets} {last_packet} {claims} {last_claim}", record.probes)
+fn format_traffic(state: &ProbeState, address: IpAddr) -> String {
+    let (packets, last_packet) = state.received.get(&Observation::PacketFrom(address)).copied().unwrap_or_default();
+    let (claims, last_claim) = state.received.get(&Observation::Claims(address)).copied().unwrap_or_default();
+    format!("{} {packets} {last_packet} {claims} {last_claim}", state.probes)
 }
 
-fn listen(record: &Arc<Mutex<Record>>) {
+fn listen(state: &Arc<Mutex<ProbeState>>) {
     let (mut sender, mut receiver) = frames::channel(CLIENT_LINK);
-    let listening = Arc::clone(record);
+    let listening = Arc::clone(state);
     std::thread::spawn(move || {
         loop {
             let Ok(frame) = receiver.next() else { continue };
             let now = boot_now();
-            let said = frames::read(frame);
+            let observations = frames::parse(frame);
             let mark = frames::arp_target(frame).and_then(|target| target.octets()[3].checked_sub(MARK_BASE));
-            let mut record = listening.lock().expect("a lock");
-            record.mark_heard = mark.unwrap_or(record.mark_heard);
-            for what in said {
-                let entry = record.heard.entry(what).or_default();
+            let mut state = listening.lock().expect("a lock");
+            state.mark_received = mark.unwrap_or(state.mark_received);
+            for observation in observations {
+                let entry = state.received.entry(observation).or_default();
                 *entry = (entry.0 + 1, now);
             }
         }
     });
-    let probing = Arc::clone(record);
+    let probing = Arc::clone(state);
     std::thread::spawn(move || {
         loop {
             let (probed, mark) = {
-                let record = probing.lock().expect("a lock");
-                (record.probed.clone(), record.mark_sent)
+                let state = probing.lock().expect("a lock");
+                (state.probed.clone(), state.mark_sent)
             };
             if mark > 0 {
                 let from = Ipv4Addr::new(10, 9, 0, MARK_BASE + mark);
@@ -132,7 +132,7 @@ fn listen(record: &Arc<Mutex<Record>>) {
                 let _ = sender.send_to(&frame, None);
             }
             probing.lock().expect("a lock").probes += 1;
-            std::thread::sleep(PROBE_EVERY);
+            std::thread::sleep(PROBE_INTERVAL);
         }
     });
 }
@@ -142,9 +142,9 @@ fn probes(address: IpAddr) -> [Vec<u8>; 2] {
     let (v4, v6) = (CLIENT_V4.parse().expect("an address"), CLIENT_V6.parse().expect("an address"));
     let from = if address.is_ipv4() { IpAddr::V4(v4) } else { IpAddr::V6(v6) };
     let datagram = frames::udp(CLIENT_MAC, NODE_MAC, (from, 4000), (address, ECHO_PORT), b"who answers?");
-    let question = match address {
+    let request = match address {
         IpAddr::V4(target) => frames::arp(CLIENT_MAC, frames::BROADCAST, 1, v4, target),
         IpAddr::V6(target) => frames::solicit(CLIENT_MAC, v6, target),
     };
-    [datagram, question]
+    [datagram, request]
 }

@@ -94,30 +94,34 @@ pub fn advertise(from_mac: [u8; 6], from: Ipv6Addr, target: Ipv6Addr) -> Vec<u8>
 
 /// What a frame says to the one who receives it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Says {
+pub enum Observation {
     /// An IP packet from this address.
-    From(IpAddr),
+    PacketFrom(IpAddr),
     /// An ARP message or a neighbour advertisement which claims that the sender has this address.
     Claims(IpAddr),
 }
 
 /// An advertisement from the address itself says both.
-pub fn read(frame: &[u8]) -> Vec<Says> {
-    let v4 = |at: usize| frame.get(at..at + 4).and_then(|bytes| <[u8; 4]>::try_from(bytes).ok()).map(IpAddr::from);
-    let v6 = |at: usize| frame.get(at..at + 16).and_then(|bytes| <[u8; 16]>::try_from(bytes).ok()).map(IpAddr::from);
-    let mut said = Vec::new();
+pub fn parse(frame: &[u8]) -> Vec<Observation> {
+    let v4 = |offset: usize| {
+        frame.get(offset..offset + 4).and_then(|bytes| <[u8; 4]>::try_from(bytes).ok()).map(IpAddr::from)
+    };
+    let v6 = |offset: usize| {
+        frame.get(offset..offset + 16).and_then(|bytes| <[u8; 16]>::try_from(bytes).ok()).map(IpAddr::from)
+    };
+    let mut observations = Vec::new();
     match frame.get(12..14) {
-        Some([0x08, 0x00]) => said.extend(v4(26).map(Says::From)),
-        Some([0x08, 0x06]) => said.extend(v4(28).map(Says::Claims)),
+        Some([0x08, 0x00]) => observations.extend(v4(26).map(Observation::PacketFrom)),
+        Some([0x08, 0x06]) => observations.extend(v4(28).map(Observation::Claims)),
         Some([0x86, 0xdd]) => {
-            said.extend(v6(22).map(Says::From));
+            observations.extend(v6(22).map(Observation::PacketFrom));
             if frame.get(20) == Some(&58) && frame.get(54) == Some(&136) {
-                said.extend(v6(62).map(Says::Claims));
+                observations.extend(v6(62).map(Observation::Claims));
             }
         }
         _ => {}
     }
-    said
+    observations
 }
 
 /// The address that an ARP message is for, if it is one.

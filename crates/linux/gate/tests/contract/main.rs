@@ -5,11 +5,11 @@ mod actor;
 mod bridge;
 mod cases;
 mod client;
+mod fixture;
 mod frames;
-mod frozen;
-mod lab;
+mod frozen_renewal;
+mod interference;
 mod namespace;
-mod others;
 mod owner;
 mod service;
 
@@ -18,38 +18,38 @@ macro_rules! contract {
     ($($module:ident :: $case:ident),* $(,)?) => {
         mod strict {
             $(#[test] fn $case() {
-                crate::namespace::inside(concat!("strict::", stringify!($case)), gate::Form::Strict, crate::$module::$case);
+                crate::namespace::in_namespace(concat!("strict::", stringify!($case)), gate::Form::Strict, crate::$module::$case);
             })*
         }
         mod nftables {
             $(#[test] fn $case() {
-                crate::namespace::inside(concat!("nftables::", stringify!($case)), gate::Form::Nftables, crate::$module::$case);
+                crate::namespace::in_namespace(concat!("nftables::", stringify!($case)), gate::Form::Nftables, crate::$module::$case);
             })*
         }
     };
 }
 
 contract!(
-    cases::shut_after_guard_and_open_after_renewal,
-    cases::ends_at_the_deadline_while_the_owner_is_stopped,
-    cases::stays_shut_when_the_owner_was_killed,
+    cases::address_is_shut_after_guard_and_open_after_renewal,
+    cases::gate_shuts_at_deadline_while_owner_is_stopped,
+    cases::gate_stays_shut_after_owner_is_killed,
     cases::two_addresses_are_independent,
-    cases::a_renewal_opens_neither_late_nor_beyond,
+    cases::renewal_never_opens_past_its_deadline,
     cases::renewals_lose_no_packets,
-    cases::other_traffic_is_left_alone,
-    cases::a_hundred_addresses_are_renewed,
-    cases::two_names_do_not_touch_each_other,
-    cases::refusals_name_what_is_wrong,
-    cases::an_interface_that_goes_is_an_error_at_most,
-    cases::nothing_to_remove_is_fine,
-    cases::the_best_form_is_taken,
-    cases::a_flush_of_the_ruleset_opens_nothing,
-    cases::where_no_filter_can_be_put_the_other_form_is_taken,
-    bridge::a_bridge_is_gated_but_not_what_it_passes_on,
-    frozen::a_frozen_renewal_opens_nothing,
-    others::later_filters_open_nothing,
-    others::an_interface_that_appears_is_gated,
-    others::in_a_time_namespace_the_other_form_is_taken,
+    cases::unguarded_traffic_is_unaffected,
+    cases::renewal_handles_100_addresses,
+    cases::gates_with_different_names_are_independent,
+    cases::invalid_calls_return_specific_errors,
+    cases::removed_interface_causes_no_panic,
+    cases::cleanup_succeeds_without_leftovers,
+    cases::best_available_form_is_chosen,
+    cases::ruleset_flush_opens_nothing,
+    cases::ingress_qdisc_forces_nftables_fallback,
+    bridge::bridge_is_gated_but_forwarded_traffic_is_not,
+    frozen_renewal::frozen_renewal_opens_nothing,
+    interference::later_filters_open_nothing,
+    interference::new_interface_is_gated,
+    interference::time_namespace_forces_nftables_fallback,
 );
 
 /// Not a test: what this binary does when it was started again as another process of a test.

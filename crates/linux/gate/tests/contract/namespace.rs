@@ -14,7 +14,7 @@ pub const NODE_LINK: &str = "n0";
 pub const CLIENT_LINK: &str = "c0";
 
 /// Runs `body` in a network namespace of its own.
-pub fn inside(test: &str, form: Form, body: fn(Form)) {
+pub fn in_namespace(test: &str, form: Form, body: fn(Form)) {
     // A user namespace gives the right to tables, not to programs.
     if form == Form::Strict && lab::root_or_skip("load programs into the kernel").is_none() {
         return;
@@ -23,31 +23,31 @@ pub fn inside(test: &str, form: Form, body: fn(Form)) {
 }
 
 /// `ip(8)` with these words; must succeed.
-pub fn ip(words: &str) {
-    let output = Command::new("ip").args(words.split(' ')).output().expect("ip(8) starts");
-    assert!(output.status.success(), "ip {words}: {}", String::from_utf8_lossy(&output.stderr));
+pub fn ip(args: &str) {
+    let output = Command::new("ip").args(args.split(' ')).output().expect("ip(8) starts");
+    assert!(output.status.success(), "ip {args}: {}", String::from_utf8_lossy(&output.stderr));
 }
 
 /// A hardware address in the words of `ip(8)`.
-pub fn text(mac: [u8; 6]) -> String {
+pub fn format_mac(mac: [u8; 6]) -> String {
     mac.map(|byte| format!("{byte:02x}")).join(":")
 }
 
 /// Cables this namespace, the node's, to a client in another one, and starts the client there.
-pub fn cable() -> Actor {
+pub fn connect_client() -> Actor {
     ip("link set lo up");
-    let mut client = Actor::start_elsewhere("client");
-    let (node_mac, client_mac) = (text(NODE_MAC), text(CLIENT_MAC));
+    let mut client = Actor::start_in_new_netns("client");
+    let (node_mac, client_mac) = (format_mac(NODE_MAC), format_mac(CLIENT_MAC));
     ip(&format!("link add {NODE_LINK} address {node_mac} type veth peer name {CLIENT_LINK} address {client_mac}"));
     ip(&format!("link set {NODE_LINK} addrgenmode none"));
     ip(&format!("link set {CLIENT_LINK} addrgenmode none netns {}", client.pid()));
-    client.ask("up");
+    client.call("up");
     ip(&format!("link set {NODE_LINK} up"));
     ip(&format!("addr add {NODE_V4}/24 dev {NODE_LINK}"));
     ip(&format!("addr add {NODE_V6}/64 dev {NODE_LINK} nodad"));
     // The node can answer at once, whatever the gate does to neighbour discovery.
     ip(&format!("neigh add {CLIENT_V4} lladdr {client_mac} dev {NODE_LINK} nud permanent"));
     ip(&format!("neigh add {CLIENT_V6} lladdr {client_mac} dev {NODE_LINK} nud permanent"));
-    client.ask("listen");
+    client.call("listen");
     client
 }

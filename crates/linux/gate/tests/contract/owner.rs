@@ -25,31 +25,31 @@ pub fn boot_now() -> u64 {
 
 pub fn run() {
     let mut gate: Option<Box<dyn Gate>> = None;
-    serve(|verb, rest| match answer(&mut gate, verb, rest) {
+    serve(|verb, args| match execute(&mut gate, verb, args) {
         Ok(text) => format!("ok {text}"),
         Err(error) => format!("error {:?} {error}", error.kind()),
     });
 }
 
-fn answer(gate: &mut Option<Box<dyn Gate>>, verb: &str, rest: &str) -> io::Result<String> {
+fn execute(gate: &mut Option<Box<dyn Gate>>, verb: &str, args: &str) -> io::Result<String> {
     if verb == "create" {
-        let (form, name) = rest.split_once(' ').expect("form and name");
+        let (form, name) = args.split_once(' ').expect("form and name");
         let form = match form {
             "Strict" => Some(Form::Strict),
             "Nftables" => Some(Form::Nftables),
             _ => None,
         };
-        let made = gate::prepare(&GateName::new(name)?).create_observed(form, before_sending)?;
-        let answer = format!("{:?}", made.form());
-        *gate = Some(made);
-        return Ok(answer);
+        let created = gate::prepare(&GateName::new(name)?).create_with_hook(form, before_sending)?;
+        let reply = format!("{:?}", created.form());
+        *gate = Some(created);
+        return Ok(reply);
     }
     if verb == "remove_remains" {
-        gate::remove_remains(&GateName::new(rest)?)?;
+        gate::remove_leftovers(&GateName::new(args)?)?;
         return Ok(String::new());
     }
     let gate = gate.as_mut().expect("created");
-    let address = || rest.parse::<IpAddr>().expect("an address");
+    let address = || args.parse::<IpAddr>().expect("an address");
     match verb {
         "guard" => gate.guard(address())?,
         "shut" => gate.shut(address())?,
@@ -58,29 +58,29 @@ fn answer(gate: &mut Option<Box<dyn Gate>>, verb: &str, rest: &str) -> io::Resul
         "freeze_next" => FREEZE.store(true, Ordering::SeqCst),
         // Says the deadline, which it computes before it calls.
         "open_ms" => {
-            let deadline = BootTime(boot_now()).plus_ms(rest.parse().expect("milliseconds"));
+            let deadline = BootTime(boot_now()).plus_ms(args.parse().expect("milliseconds"));
             gate.open_until(deadline)?;
             return Ok(deadline.0.to_string());
         }
-        "open_at" => gate.open_until(BootTime(rest.parse().expect("nanoseconds")))?,
+        "open_at" => gate.open_until(BootTime(args.parse().expect("nanoseconds")))?,
         // For so many milliseconds, a second ahead, five times as often as a lease is renewed.
         "keep_open_ms" => {
-            let begun = Instant::now();
-            let whole = Duration::from_millis(rest.parse().expect("milliseconds"));
-            while begun.elapsed() < whole {
+            let started_at = Instant::now();
+            let duration = Duration::from_millis(args.parse().expect("milliseconds"));
+            while started_at.elapsed() < duration {
                 gate.open_until(BootTime(boot_now()).plus_ms(1000))?;
                 std::thread::sleep(Duration::from_millis(10));
             }
         }
         // Microseconds of each of so many renewals.
         "time" => {
-            let mut taken = Vec::new();
-            for _ in 0..rest.parse::<u32>().expect("a count") {
-                let begun = Instant::now();
+            let mut durations_us = Vec::new();
+            for _ in 0..args.parse::<u32>().expect("a count") {
+                let started_at = Instant::now();
                 gate.open_until(BootTime(boot_now()).plus_ms(5000))?;
-                taken.push(begun.elapsed().as_micros().to_string());
+                durations_us.push(started_at.elapsed().as_micros().to_string());
             }
-            return Ok(taken.join(" "));
+            return Ok(durations_us.join(" "));
         }
         _ => panic!("the owner does not know {verb}"),
     }

@@ -8,13 +8,13 @@ use std::time::Duration;
 
 pub const ECHO_PORT: u16 = 7;
 /// An address that no machine has: what is sent there makes the kernel ask for it by ARP, in the sender's name.
-const NOBODY: &str = "10.9.0.77:9";
+const UNUSED_ADDRESS: &str = "10.9.0.77:9";
 
 pub fn run() {
-    serve(|verb, rest| {
-        let address = || rest.parse().expect("an address");
+    serve(|verb, args| {
+        let address = || args.parse().expect("an address");
         match verb {
-            "ip" => ip(rest),
+            "ip" => ip(args),
             "echo" => echo(address()),
             "send" => keep_sending(address()),
             "announce" => keep_announcing(address()),
@@ -44,7 +44,7 @@ fn keep_sending(address: IpAddr) {
         loop {
             let _ = socket.send_to(b"still here", (client, 9));
             if address.is_ipv4() {
-                let _ = socket.send_to(b"who are you", NOBODY);
+                let _ = socket.send_to(b"who are you", UNUSED_ADDRESS);
             }
             std::thread::sleep(Duration::from_millis(2));
         }

@@ -5,7 +5,7 @@ fn user(uid: u32) -> Sid {
     Account::User(uid).sid()
 }
 
-fn after(changes: &[(Sid, Change)]) -> Option<Descriptor> {
+fn apply_changes(changes: &[(Sid, Change)]) -> Option<Descriptor> {
     changes.iter().fold(None, |old, (sid, change)| {
         let new = Descriptor::with_access(old.as_ref(), sid, *change).expect("a short list");
         if let Some(new) = &new {
@@ -15,12 +15,12 @@ fn after(changes: &[(Sid, Change)]) -> Option<Descriptor> {
     })
 }
 
-fn rights(changes: &[(Sid, Change)], who: &[Sid]) -> Rights {
-    after(changes).map_or(Rights::NONE, |descriptor| descriptor.access_list().rights(who))
+fn rights(changes: &[(Sid, Change)], sids: &[Sid]) -> Rights {
+    apply_changes(changes).map_or(Rights::NONE, |descriptor| descriptor.access_list().rights(sids))
 }
 
 #[test]
-fn entries_add_up_and_what_is_denied_is_denied() {
+fn allow_entries_add_up_and_deny_wins() {
     use Change::{Allow, Deny, Forget};
     let (ada, staff) = (user(1000), Account::Group(50).sid());
     let both = [ada.clone(), staff.clone()];
@@ -30,18 +30,18 @@ fn entries_add_up_and_what_is_denied_is_denied() {
     assert_eq!(rights(std::slice::from_ref(&read), std::slice::from_ref(&staff)), Rights::NONE);
     let change = (staff.clone(), Allow(Rights::CHANGE));
     assert_eq!(rights(&[read.clone(), change.clone()], &both), Rights::ALL);
-    let never = (staff.clone(), Deny(Rights::CHANGE));
-    for order in [[&read, &change, &never], [&never, &read, &change]] {
+    let deny = (staff.clone(), Deny(Rights::CHANGE));
+    for order in [[&read, &change, &deny], [&deny, &read, &change]] {
         assert_eq!(rights(&order.map(Clone::clone), &both), Rights::READ);
     }
-    let forgotten = (staff, Forget);
-    assert_eq!(rights(&[read.clone(), change.clone(), never.clone(), forgotten.clone()], &both), Rights::READ);
-    assert_eq!(after(&[read.clone(), (ada, Forget)]), None);
-    assert_eq!(after(&[forgotten]), None);
+    let removal = (staff, Forget);
+    assert_eq!(rights(&[read.clone(), change.clone(), deny.clone(), removal.clone()], &both), Rights::READ);
+    assert_eq!(apply_changes(&[read.clone(), (ada, Forget)]), None);
+    assert_eq!(apply_changes(&[removal]), None);
 }
 
 #[test]
-fn the_numbers_are_those_of_the_original() {
+fn change_numbers_match_wsfc() {
     let numbers = |access, control| Change::from_numbers(access, control).map_err(|refusal| refusal.code.number());
     assert_eq!(numbers(1, 0), Ok(Change::Allow(Rights::READ)));
     assert_eq!(numbers(3, 1), Ok(Change::Deny(Rights::ALL)));
@@ -54,7 +54,7 @@ fn the_numbers_are_those_of_the_original() {
 }
 
 #[test]
-fn generic_rights_count_and_what_is_only_inherited_does_not() {
+fn generic_rights_count_and_inherit_only_entries_do_not() {
     let entry = |kind: u8, flags: u8, mask: u32| {
         let sid = user(1).to_bytes();
         let size = (8 + sid.len()) as u16;
@@ -63,7 +63,7 @@ fn generic_rights_count_and_what_is_only_inherited_does_not() {
     let of = |entries: Vec<Vec<u8>>| {
         let descriptor = Descriptor {
             control: control::SELF_RELATIVE | control::DACL_PRESENT,
-            dacl: list(entries),
+            dacl: encode_acl(entries),
             ..Descriptor::default()
         };
         Descriptor::parse(&descriptor.encode()).expect("sound").access_list().rights(&[user(1)])
@@ -76,17 +76,17 @@ fn generic_rights_count_and_what_is_only_inherited_does_not() {
 }
 
 #[test]
-fn entries_of_other_types_stay() {
+fn entries_of_other_types_are_preserved() {
     let audit = [&[2, 0, 24, 0][..], &3_u32.to_le_bytes(), &user(7).to_bytes()].concat();
-    let before = after(&[(user(1), Change::Allow(Rights::READ))]).expect("a list");
-    let old = Descriptor { dacl: list(vec![audit.clone()]), ..before };
+    let before = apply_changes(&[(user(1), Change::Allow(Rights::READ))]).expect("a list");
+    let old = Descriptor { dacl: encode_acl(vec![audit.clone()]), ..before };
     let new = Descriptor::with_access(Some(&old), &user(2), Change::Deny(Rights::ALL)).expect("short").expect("a list");
     assert_eq!(new.raw_entries().last().map(|raw| raw.bytes.to_vec()), Some(audit));
     assert_eq!(new.access_list().entries().len(), 1);
 }
 
 #[test]
-fn a_list_has_an_end() {
+fn number_of_entries_is_limited() {
     let mut descriptor = None;
     for uid in 0..ENTRIES_MAX as u32 {
         let next = Descriptor::with_access(descriptor.as_ref(), &user(uid), Change::Allow(Rights::READ));
@@ -100,12 +100,12 @@ fn a_list_has_an_end() {
 }
 
 #[test]
-fn a_list_that_is_full_of_other_entries_is_not_made_longer_than_it_can_be() {
+fn acl_size_is_limited() {
     // Of a type that is not looked into: 65,516 bytes, so that 12 are left of 65,535.
-    let strange = |bytes: u16| [&[9, 0][..], &bytes.to_le_bytes(), &vec![0; usize::from(bytes) - 4]].concat();
+    let opaque_entry = |bytes: u16| [&[9, 0][..], &bytes.to_le_bytes(), &vec![0; usize::from(bytes) - 4]].concat();
     let full = Descriptor {
         control: control::SELF_RELATIVE | control::DACL_PRESENT,
-        dacl: list(vec![strange(32_756), strange(32_756)]),
+        dacl: encode_acl(vec![opaque_entry(32_756), opaque_entry(32_756)]),
         ..Descriptor::default()
     };
     assert_eq!(Descriptor::parse(&full.encode()), Ok(full.clone()));
@@ -114,13 +114,14 @@ fn a_list_that_is_full_of_other_entries_is_not_made_longer_than_it_can_be() {
 }
 
 #[test]
-fn what_is_no_descriptor_allows_nobody() {
+fn invalid_descriptor_allows_nobody() {
     assert_eq!(AccessList::of_property(&[]), None);
     assert_eq!(AccessList::of_property(&[1, 2, 3]), Some(AccessList::default()));
     let owner_alone = default_descriptor().select(part::OWNER);
     assert_eq!(AccessList::of_property(&owner_alone.encode()), Some(AccessList::default()));
     assert!(!AccessList::default().allows_anything());
-    let list = after(&[(user(5), Change::Deny(Rights::ALL)), (Account::Everyone.sid(), Change::Allow(Rights::READ))]);
+    let list =
+        apply_changes(&[(user(5), Change::Deny(Rights::ALL)), (Account::Everyone.sid(), Change::Allow(Rights::READ))]);
     let list = list.expect("a list").access_list();
     assert!(list.allows_anything());
     assert_eq!(list.to_string(), "S-1-22-1-5 never full, S-1-1-0 read");

@@ -9,20 +9,20 @@ use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
 /// Programs and agents that a machine of the tests lacks. Below /usr/local/bin, as everything that the manual puts there.
-const PROGRAMS: &[(&str, &str)] = &[
+const FAKE_PROGRAMS: &[(&str, &str)] = &[
     ("clock", "exit 0"),
     ("initdb", r#"mkdir "${1#--pgdata=}/base""#),
     ("networkctl", "[ $1 = reload ] || echo '   Network File: /etc/systemd/network/10-eth0.network'"),
     ("sendmail", "cat >/dev/null"),
 ];
 /// Made of the agent of the tests (`ocf/keeper`): what its parameters are called.
-const AGENTS: &[(&str, [(&str, &str); 3])] = &[
+const FAKE_AGENTS: &[(&str, [(&str, &str); 3])] = &[
     ("pgsql", [("folder", "pgdata"), ("greeting", "logfile"), ("port", "pgport")]),
     ("Filesystem", [("folder", "directory"), ("greeting", "device"), ("port", "fstype")]),
     ("docker", [("folder", "mount_points"), ("greeting", "image"), ("port", "name")]),
 ];
 /// On storage that all nodes have.
-const FOLDERS: &[&str] = &["bin", "home", "ocf/resource.d/heartbeat", "srv/db/data", "srv/witness"];
+const SHARED_DIRS: &[&str] = &["bin", "home", "ocf/resource.d/heartbeat", "srv/db/data", "srv/witness"];
 /// As systemd sets it.
 const PATH: &str = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -36,28 +36,28 @@ impl Machines {
     /// Nothing, with a line that says why, where there can be no namespaces.
     pub fn start() -> Option<Machines> {
         let lab = Lab::new_or_skip()?;
-        let shared = lab.folder().join("shared");
-        for folder in FOLDERS {
-            std::fs::create_dir_all(shared.join(folder)).expect("the folder can be made");
+        let shared = lab.dir().join("shared");
+        for dir in SHARED_DIRS {
+            std::fs::create_dir_all(shared.join(dir)).expect("the folder can be made");
         }
         install(&shared);
-        let place = |folder: &str| shared.join(folder).display().to_string();
+        let path = |dir: &str| shared.join(dir).display().to_string();
         for node in lab.nodes() {
-            for (folder, seen) in [("bin", "/usr/local/bin"), ("srv", "/srv")] {
-                node.run("mount", &["--bind", &place(folder), seen]).unwrap_or_else(|error| panic!("{error}"));
+            for (dir, mount_point) in [("bin", "/usr/local/bin"), ("srv", "/srv")] {
+                node.run("mount", &["--bind", &path(dir), mount_point]).unwrap_or_else(|error| panic!("{error}"));
             }
         }
-        let environment = [PATH.to_owned(), format!("OCF_ROOT={}", place("ocf")), format!("HOME={}", place("home"))];
-        let cluster = Cluster::found_with(&lab, program(), &environment).unwrap_or_else(|error| panic!("{error}"));
+        let environment = [PATH.to_owned(), format!("OCF_ROOT={}", path("ocf")), format!("HOME={}", path("home"))];
+        let cluster = Cluster::bootstrap_with(&lab, program(), &environment).unwrap_or_else(|error| panic!("{error}"));
         let machines = Machines { cluster, environment, lab };
         // Three debug builds share the processor with other tests.
-        machines.done("quorate cluster set SameSubnetDelay=1000 QuarantineThreshold=0");
+        machines.run_ok("quorate cluster set SameSubnetDelay=1000 QuarantineThreshold=0");
         Some(machines)
     }
 
     /// What a shell on n1 runs, in the home folder.
     fn command(&self, line: &str) -> Command {
-        let home = self.lab.folder().join("shared/home");
+        let home = self.lab.dir().join("shared/home");
         let mut command = self.lab.node("n1").command("env");
         command.arg("--chdir").arg(home).args(&self.environment).args(["sh", "-c", line]);
         command.env_remove("QUORATE_CLUSTER").env_remove("QUORATE_LOG").env("NO_COLOR", "1").stdin(Stdio::null());
@@ -69,14 +69,14 @@ impl Machines {
     }
 
     #[track_caller]
-    pub fn done(&self, line: &str) {
+    pub fn run_ok(&self, line: &str) {
         let output = self.run(line);
-        let said = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text));
-        assert!(output.status.success(), "{line}\n{}{}", said[0], said[1]);
+        let streams = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text));
+        assert!(output.status.success(), "{line}\n{}{}", streams[0], streams[1]);
     }
 
     /// For a command that goes on: whether it says anything. It ends with the machine.
-    pub fn says_something(&self, line: &str) -> bool {
+    pub fn prints_output(&self, line: &str) -> bool {
         let mut child = self.command(line).stdout(Stdio::piped()).spawn().expect("there is a shell");
         let mut first = String::new();
         let read = BufReader::new(child.stdout.take().expect("piped")).read_line(&mut first);
@@ -99,7 +99,7 @@ impl Machines {
         let groups = self.cluster.json(&self.lab, "n1", &["group", "list"]).unwrap_or_else(|error| panic!("{error}"));
         for group in groups.as_array().expect("a list").iter().filter(|group| group["core"] == false) {
             let name = group["id"].as_str().expect("it has an id");
-            self.done(&format!("quorate group delete {name} --force"));
+            self.run_ok(&format!("quorate group delete {name} --force"));
         }
     }
 
@@ -116,10 +116,10 @@ impl Machines {
 
 fn install(shared: &Path) {
     std::os::unix::fs::symlink(program(), shared.join("bin/quorate")).expect("the folder is empty");
-    for (name, body) in PROGRAMS {
+    for (name, body) in FAKE_PROGRAMS {
         lab::write_script(&shared.join("bin").join(name), &format!("#!/bin/sh\n{body}\n"));
     }
-    for (name, parameters) in AGENTS {
+    for (name, parameters) in FAKE_AGENTS {
         let agent = include_str!("../../ocf/keeper").replace("\"integer\"", "\"string\"");
         let agent = parameters.iter().fold(agent, |text, (from, to)| text.replace(from, to));
         lab::write_script(&shared.join("ocf/resource.d/heartbeat").join(name), &agent);

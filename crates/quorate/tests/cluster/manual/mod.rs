@@ -8,7 +8,7 @@ use machines::Machines;
 use page::Page;
 
 /// Pages that need more than these machines have, and what covers them.
-const ELSEWHERE: [(&str, &str); 7] = [
+const TESTED_ELSEWHERE: [(&str, &str); 7] = [
     ("README.md", "crates/quorate/tests/cluster/readme.rs"),
     // Made of the definitions themselves.
     ("docs/commands.md", "crates/quorate/src/args/tests.rs"),
@@ -20,7 +20,7 @@ const ELSEWHERE: [(&str, &str); 7] = [
 ];
 
 /// What a page needs: before its examples, or before what its text names.
-const PREPARED: &[(&str, Before, &str)] = &[
+const SETUP: &[(&str, Before, &str)] = &[
     (
         "CHANGELOG.md",
         Before::Text,
@@ -56,7 +56,7 @@ const SLEEPERS: &str = "for group in 'Web web n1' 'App app n2' 'DB db n3'; do
 done";
 
 /// What these machines call otherwise.
-const HERE: &[(&str, &str)] = &[
+const REPLACEMENTS: &[(&str, &str)] = &[
     ("10.0.0.", "10.77.0."),
     ("/usr/lib/postgresql/15/bin/initdb", "initdb"),
     // So short a lease is for idle machines.
@@ -110,79 +110,80 @@ const REFUSED: &[(&str, &str)] = &[
 const DEV: &str = "quorate dev";
 
 /// They come last, in this order.
-const ENDS: [&str; 2] = ["quorate cluster shutdown --force", "quorate cluster destroy --force"];
+const FINAL_COMMANDS: [&str; 2] = ["quorate cluster shutdown --force", "quorate cluster destroy --force"];
 
 #[test]
 #[ignore = "slow: ./check full ignored"]
-fn the_commands_of_pages_with_examples_work() {
+fn pages_with_examples_work() {
     let Some(machines) = Machines::start() else { return };
-    let pages: Vec<Page> = typed_here().into_iter().filter(|page| !page.examples.is_empty()).collect();
-    let mut wrong = Vec::new();
+    let pages: Vec<Page> = tested_pages().into_iter().filter(|page| !page.examples.is_empty()).collect();
+    let mut errors = Vec::new();
     for page in &pages {
         machines.delete_groups();
-        wrong.extend(type_page(&machines, page));
+        errors.extend(run_page(&machines, page));
     }
-    let [shutdown, destroy] = ENDS;
-    wrong.extend(complaint(&machines, shutdown));
+    let [shutdown, destroy] = FINAL_COMMANDS;
+    errors.extend(check_command(&machines, shutdown));
     machines.start_services();
-    wrong.extend(complaint(&machines, destroy));
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    errors.extend(check_command(&machines, destroy));
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
 }
 
 #[test]
 #[ignore = "slow: ./check full ignored"]
-fn the_commands_of_pages_without_examples_work() {
+fn pages_without_examples_work() {
     let Some(machines) = Machines::start() else { return };
-    machines.done(SLEEPERS);
-    let pages = typed_here();
+    machines.run_ok(SLEEPERS);
+    let pages = tested_pages();
     let pages = pages.iter().filter(|page| page.examples.is_empty());
-    let wrong: Vec<String> = pages.flat_map(|page| type_page(&machines, page)).collect();
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    let errors: Vec<String> = pages.flat_map(|page| run_page(&machines, page)).collect();
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
 }
 
-fn typed_here() -> Vec<Page> {
-    page::read_all(&ELSEWHERE.map(|(page, _)| page))
+fn tested_pages() -> Vec<Page> {
+    page::read_all(&TESTED_ELSEWHERE.map(|(page, _)| page))
 }
 
 /// What is wrong on the page.
-fn type_page(machines: &Machines, page: &Page) -> Vec<String> {
+fn run_page(machines: &Machines, page: &Page) -> Vec<String> {
     let prepare = |now: Before| {
-        let steps = PREPARED.iter().filter(|(name, before, _)| *name == page.name && *before == now);
-        steps.for_each(|(_, _, step)| machines.done(&format!("set -e\n{step}")));
+        let steps = SETUP.iter().filter(|(name, before, _)| *name == page.name && *before == now);
+        steps.for_each(|(_, _, step)| machines.run_ok(&format!("set -e\n{step}")));
     };
     prepare(Before::Examples);
     for example in &page.examples {
-        machines.done(&format!("set -e\n{}", example_here(page, example)));
+        machines.run_ok(&format!("set -e\n{}", adapt_example(page, example)));
     }
     prepare(Before::Text);
-    let mut named: Vec<&String> = page.named.iter().filter(|command| !ENDS.contains(&command.as_str())).collect();
-    named.sort_by_key(|command| command.contains(" delete "));
-    let complaints = named.into_iter().filter_map(|command| complaint(machines, command));
-    complaints.map(|said| format!("{}: {said}", page.name)).collect()
+    let mut inline: Vec<&String> =
+        page.inline_commands.iter().filter(|command| !FINAL_COMMANDS.contains(&command.as_str())).collect();
+    inline.sort_by_key(|command| command.contains(" delete "));
+    let errors = inline.into_iter().filter_map(|command| check_command(machines, command));
+    errors.map(|error| format!("{}: {error}", page.name)).collect()
 }
 
-fn here(command: &str) -> String {
-    HERE.iter().fold(command.to_owned(), |text, (from, to)| text.replace(from, to))
+fn adapt(command: &str) -> String {
+    REPLACEMENTS.iter().fold(command.to_owned(), |text, (from, to)| text.replace(from, to))
 }
 
-fn example_here(page: &Page, example: &str) -> String {
+fn adapt_example(page: &Page, example: &str) -> String {
     let option = |line: &str| {
         let found = NOT_STARTED.iter().find(|(name, part, _)| *name == page.name && line.contains(part));
         found.map_or("", |(_, _, option)| option)
     };
-    here(example).replace("\\\n", " ").lines().map(|line| format!("{line}{}\n", option(line))).collect()
+    adapt(example).replace("\\\n", " ").lines().map(|line| format!("{line}{}\n", option(line))).collect()
 }
 
 /// What a word stands for.
-fn object(word: &str) -> &str {
-    PLACEHOLDERS.iter().find(|(name, _)| *name == word).map_or(word, |(_, object)| *object)
+fn fill_placeholder(word: &str) -> &str {
+    PLACEHOLDERS.iter().find(|(name, _)| *name == word).map_or(word, |(_, value)| *value)
 }
 
 /// What is wrong with a command that the text names.
-fn complaint(machines: &Machines, command: &str) -> Option<String> {
-    let typed = here(command).split(' ').map(object).collect::<Vec<_>>().join(" ");
-    if typed.contains("--follow") {
-        return (!machines.says_something(&typed)).then(|| format!("{typed} says nothing"));
+fn check_command(machines: &Machines, command: &str) -> Option<String> {
+    let line = adapt(command).split(' ').map(fill_placeholder).collect::<Vec<_>>().join(" ");
+    if line.contains("--follow") {
+        return (!machines.prints_output(&line)).then(|| format!("{line} says nothing"));
     }
     if command == DEV {
         return None;
@@ -190,30 +191,30 @@ fn complaint(machines: &Machines, command: &str) -> Option<String> {
     if command.contains(" delete ") {
         machines.wait_for_starts();
     }
-    let output = machines.run(&typed);
-    let said = stderr(&output);
+    let output = machines.run(&line);
+    let error = stderr(&output);
     let is_as_expected = match REFUSED.iter().find(|(refused, _)| command.starts_with(refused)) {
-        Some((_, answer)) => said.contains(answer),
+        Some((_, expected)) => error.contains(expected),
         // What lacks something that it needs is only named.
-        None if output.status.code() == Some(2) => machines.run(&format!("{typed} --help")).status.success(),
+        None if output.status.code() == Some(2) => machines.run(&format!("{line} --help")).status.success(),
         // `check` and the like answer with their exit status.
-        None => output.status.success() || said.is_empty() && !output.stdout.is_empty(),
+        None => output.status.success() || error.is_empty() && !output.stdout.is_empty(),
     };
-    (!is_as_expected).then(|| format!("{typed}: {} {said}", output.status))
+    (!is_as_expected).then(|| format!("{line}: {} {error}", output.status))
 }
 
 #[test]
 fn every_exception_is_needed() {
-    let pages = typed_here();
-    for (name, test) in ELSEWHERE {
+    let pages = tested_pages();
+    for (name, test) in TESTED_ELSEWHERE {
         assert!(page::path(name).exists() && page::path(test).exists(), "{name}: {test}");
     }
     for (name, part, _) in NOT_STARTED {
         let mut examples = pages.iter().filter(|page| page.name == *name).flat_map(|page| &page.examples);
         assert!(examples.any(|example| example.contains(part)), "{name} has no {part}");
     }
-    for command in REFUSED.iter().map(|(command, _)| *command).chain(ENDS) {
-        let mut named = pages.iter().flat_map(|page| &page.named);
-        assert!(named.any(|named| named.starts_with(command)), "no page has {command}");
+    for command in REFUSED.iter().map(|(command, _)| *command).chain(FINAL_COMMANDS) {
+        let mut inline = pages.iter().flat_map(|page| &page.inline_commands);
+        assert!(inline.any(|inline| inline.starts_with(command)), "no page has {command}");
     }
 }

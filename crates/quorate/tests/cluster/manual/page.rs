@@ -8,7 +8,7 @@ pub struct Page {
     /// Indented lines in one piece.
     pub examples: Vec<String>,
     /// The commands that its text names between backticks, in their order.
-    pub named: Vec<String>,
+    pub inline_commands: Vec<String>,
 }
 
 /// A file of the repository.
@@ -17,17 +17,17 @@ pub fn path(name: &str) -> PathBuf {
 }
 
 /// The pages that people read, but for some, in the order of their names.
-pub fn read_all(but: &[&str]) -> Vec<Page> {
+pub fn read_all(excluded: &[&str]) -> Vec<Page> {
     let mut paths = ["ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "README.md"].map(path).to_vec();
     collect(&path("docs"), &mut paths);
     paths.sort();
     let name = |path: &Path| path.strip_prefix(self::path("")).expect("it is below").display().to_string();
-    let named = paths.iter().map(|path| (name(path), path)).filter(|(name, _)| !but.contains(&name.as_str()));
+    let named = paths.iter().map(|path| (name(path), path)).filter(|(name, _)| !excluded.contains(&name.as_str()));
     named.map(|(name, path)| parse(name, &std::fs::read_to_string(path).expect("a page is text"))).collect()
 }
 
-fn collect(folder: &Path, pages: &mut Vec<PathBuf>) {
-    for entry in std::fs::read_dir(folder).expect("the folder is there") {
+fn collect(dir: &Path, pages: &mut Vec<PathBuf>) {
+    for entry in std::fs::read_dir(dir).expect("the folder is there") {
         let path = entry.expect("an entry").path();
         if path.is_dir() {
             collect(&path, pages);
@@ -38,16 +38,16 @@ fn collect(folder: &Path, pages: &mut Vec<PathBuf>) {
 }
 
 fn parse(name: String, text: &str) -> Page {
-    let (mut examples, mut named, mut example) = (Vec::new(), Vec::<String>::new(), String::new());
+    let (mut examples, mut inline_commands, mut example) = (Vec::new(), Vec::<String>::new(), String::new());
     // The language of the code between fences: it is no example for a shell.
     let (mut language, mut after_blank) = (None, true);
     for line in text.lines().chain([""]) {
-        if let Some(begins) = line.strip_prefix("```") {
+        if let Some(info) = line.strip_prefix("```") {
             assert!(
-                language.is_some() || !begins.is_empty(),
+                language.is_some() || !info.is_empty(),
                 "{name}: code between fences has a language; commands are indented"
             );
-            language = if language.is_none() { Some(begins) } else { None };
+            language = if language.is_none() { Some(info) } else { None };
         } else if language.is_some() {
             assert!(!line.starts_with("quorate "), "{name}: commands are indented, not between fences: {line}");
         } else if let Some(code) = line.strip_prefix("    ").filter(|_| after_blank || !example.is_empty()) {
@@ -62,12 +62,12 @@ fn parse(name: String, text: &str) -> Page {
             let is_command = |code: &&str| code.starts_with("quorate ") || code.starts_with("curl ");
             let commands = spans.filter(|code| is_command(code) && !code.contains("..."));
             let new: Vec<String> =
-                commands.filter(|code| !named.iter().any(|it| it == code)).map(str::to_owned).collect();
-            named.extend(new);
+                commands.filter(|code| !inline_commands.iter().any(|it| it == code)).map(str::to_owned).collect();
+            inline_commands.extend(new);
         }
         after_blank = line.is_empty();
     }
     // `n1# ` says on which machine of a guide it is typed.
     examples.retain(|example| !example.split('#').next().is_some_and(|first| matches!(first, "n1" | "n2" | "n3")));
-    Page { name, examples, named }
+    Page { name, examples, inline_commands }
 }

@@ -5,7 +5,7 @@ pub mod terminal;
 
 pub use lab::services::command;
 pub use lab::wait::until as wait_until;
-pub use lab::{Lease, Services, kill, processes_naming};
+pub use lab::{Lease, Services, kill, processes_mentioning};
 
 use serde_json::Value as Json;
 use std::io::{BufRead, BufReader};
@@ -27,13 +27,13 @@ pub fn quorate() -> Command {
 }
 
 /// A new cluster of nodes n1, n2, ..., all of them up, with long leases.
-pub fn found(dir: &Path, count: u32) -> Services {
-    Services::found(program(), dir, count).with_lease(Lease::Long)
+pub fn bootstrap(dir: &Path, count: u32) -> Services {
+    Services::bootstrap(program(), dir, count).with_lease(Lease::Long)
 }
 
 /// As [`found`], for a test that waits for a lease to expire.
-pub fn found_with_short_lease(dir: &Path, count: u32) -> Services {
-    Services::found(program(), dir, count).with_lease(Lease::Short)
+pub fn bootstrap_with_short_lease(dir: &Path, count: u32) -> Services {
+    Services::bootstrap(program(), dir, count).with_lease(Lease::Short)
 }
 
 /// Services of so many machines that are no nodes yet, without a cluster.
@@ -58,34 +58,34 @@ pub fn stderr(output: &Output) -> String {
 const DEV_PORTS: u16 = 11;
 
 /// A running `quorate dev`. Everything it started is gone when this is dropped.
-pub struct DevRun {
+pub struct DevCluster {
     pub dir: PathBuf,
     child: Child,
     /// What it has printed so far.
     printed: Arc<Mutex<String>>,
 }
 
-impl DevRun {
+impl DevCluster {
     /// Starts it in the folder and waits until it is ready. A new cluster gets long leases.
-    pub fn start(dir: &Path, more: &[&str]) -> DevRun {
-        DevRun::start_with(dir, more, &[])
+    pub fn start(dir: &Path, extra_args: &[&str]) -> DevCluster {
+        DevCluster::start_with(dir, extra_args, &[])
     }
 
-    /// As [`DevRun::start`], for a test that waits for a lease to expire.
-    pub fn start_with_short_lease(dir: &Path, more: &[&str]) -> DevRun {
-        DevRun::launch(dir, more, &[], Lease::Short)
+    /// As [`DevCluster::start`], for a test that waits for a lease to expire.
+    pub fn start_with_short_lease(dir: &Path, extra_args: &[&str]) -> DevCluster {
+        DevCluster::launch(dir, extra_args, &[], Lease::Short)
     }
 
     /// Its services, and what they run, have these variables too.
-    pub fn start_with(dir: &Path, more: &[&str], variables: &[(&str, &Path)]) -> DevRun {
-        DevRun::launch(dir, more, variables, Lease::Long)
+    pub fn start_with(dir: &Path, extra_args: &[&str], variables: &[(&str, &Path)]) -> DevCluster {
+        DevCluster::launch(dir, extra_args, variables, Lease::Long)
     }
 
-    pub fn launch(dir: &Path, more: &[&str], variables: &[(&str, &Path)], lease: Lease) -> DevRun {
+    pub fn launch(dir: &Path, extra_args: &[&str], variables: &[(&str, &Path)], lease: Lease) -> DevCluster {
         let is_new = !dir.join("cluster.json").exists();
         let base_port = is_new.then(|| format!("--base-port={}", lab::services::free_ports(DEV_PORTS)));
-        let more: Vec<&str> = more.iter().copied().chain(base_port.as_deref()).collect();
-        let mut dev = DevRun::spawn(dir, &more, variables);
+        let extra_args: Vec<&str> = extra_args.iter().copied().chain(base_port.as_deref()).collect();
+        let mut dev = DevCluster::spawn(dir, &extra_args, variables);
         wait_until("quorate dev is ready", DEADLINE, || {
             if let Some(status) = dev.child.try_wait().expect("it is our child") {
                 panic!("quorate dev ended with {status}:\n{}", dev.printed());
@@ -98,11 +98,11 @@ impl DevRun {
         dev
     }
 
-    fn spawn(dir: &Path, more: &[&str], variables: &[(&str, &Path)]) -> DevRun {
+    fn spawn(dir: &Path, extra_args: &[&str], variables: &[(&str, &Path)]) -> DevCluster {
         let mut child = quorate()
             .args(["dev", "--dir"])
             .arg(dir)
-            .args(more)
+            .args(extra_args)
             .envs(variables.iter().copied())
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
@@ -112,7 +112,7 @@ impl DevRun {
         let printed = Arc::new(Mutex::new(String::new()));
         collect(child.stdout.take().expect("piped"), &printed);
         collect(child.stderr.take().expect("piped"), &printed);
-        DevRun { dir: dir.to_owned(), child, printed }
+        DevCluster { dir: dir.to_owned(), child, printed }
     }
 
     pub fn printed(&self) -> String {
@@ -148,7 +148,7 @@ impl DevRun {
         serde_json::from_str(&stderr(&output)).expect("it is JSON")
     }
 
-    /// As [`DevRun::json`], `None` while it does not succeed.
+    /// As [`DevCluster::json`], `None` while it does not succeed.
     pub fn try_json(&self, arguments: &[&str]) -> Option<Json> {
         let output = self.run(&[&["-o", "json", "--timeout", "5s"], arguments].concat());
         serde_json::from_str(&stdout(&output)).ok()
@@ -183,19 +183,19 @@ impl DevRun {
 
     /// Processes that carry the folder in their environment or on their command line, without `dev` itself.
     pub fn processes(&self) -> Vec<u32> {
-        processes_naming(&self.dir).into_iter().filter(|pid| *pid != self.child.id()).collect()
+        processes_mentioning(&self.dir).into_iter().filter(|pid| *pid != self.child.id()).collect()
     }
 }
 
-impl Drop for DevRun {
+impl Drop for DevCluster {
     fn drop(&mut self) {
-        if self.child.try_wait().is_ok_and(|ended| ended.is_none()) {
+        if self.child.try_wait().is_ok_and(|exit_status| exit_status.is_none()) {
             kill(self.child.id(), rustix::process::Signal::TERM);
             lab::wait::within(DEADLINE, || self.child.try_wait().transpose());
             let _ = self.child.kill();
             let _ = self.child.wait();
         }
-        for pid in processes_naming(&self.dir) {
+        for pid in processes_mentioning(&self.dir) {
             kill(pid, rustix::process::Signal::KILL);
         }
         if std::thread::panicking() {
@@ -230,9 +230,9 @@ pub fn page(url: &str) -> Option<String> {
     let mut stream = std::net::TcpStream::connect_timeout(&address, Duration::from_secs(5)).ok()?;
     stream.set_read_timeout(Some(Duration::from_secs(5))).ok()?;
     stream.write_all(b"GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n").ok()?;
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).ok()?;
-    answer.starts_with("HTTP/1.1 200").then_some(answer)
+    let mut response = String::new();
+    stream.read_to_string(&mut response).ok()?;
+    response.starts_with("HTTP/1.1 200").then_some(response)
 }
 
 /// The node that the page names.

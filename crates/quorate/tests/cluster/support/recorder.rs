@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 /// One life of the application.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Life {
+pub struct AppIncarnation {
     pub node: String,
     pub epoch: u64,
     pub pid: u32,
@@ -33,33 +33,33 @@ pub fn write_program(dir: &Path) -> (String, PathBuf) {
 }
 
 /// The lives recorded so far, in the order of their beginning. A last line that is not whole is left out.
-pub fn lives(record: &Path) -> Vec<Life> {
+pub fn read_incarnations(record: &Path) -> Vec<AppIncarnation> {
     let text = std::fs::read_to_string(record).unwrap_or_default();
-    let whole = text.rfind('\n').map_or("", |end| &text[..end]);
-    let mut lives: BTreeMap<(u64, u32), Life> = BTreeMap::new();
-    for line in whole.lines() {
-        let words: Vec<&str> = line.split(' ').collect();
-        let [node, epoch, pid, at] = words[..] else { panic!("not a sign of life: {line}") };
+    let complete = text.rfind('\n').map_or("", |end| &text[..end]);
+    let mut incarnations: BTreeMap<(u64, u32), AppIncarnation> = BTreeMap::new();
+    for line in complete.lines() {
+        let fields: Vec<&str> = line.split(' ').collect();
+        let [node, epoch, pid, at] = fields[..] else { panic!("not a sign of life: {line}") };
         let epoch = epoch.parse().expect("an epoch");
         let (pid, at_us) = (pid.parse().expect("a pid"), at.parse().expect("a time"));
-        let life = lives.entry((epoch, pid)).or_insert(Life {
+        let incarnation = incarnations.entry((epoch, pid)).or_insert(AppIncarnation {
             node: node.to_owned(),
             epoch,
             pid,
             first_us: at_us,
             last_us: at_us,
         });
-        life.first_us = life.first_us.min(at_us);
-        life.last_us = life.last_us.max(at_us);
+        incarnation.first_us = incarnation.first_us.min(at_us);
+        incarnation.last_us = incarnation.last_us.max(at_us);
     }
-    let mut lives: Vec<Life> = lives.into_values().collect();
-    lives.sort_by_key(|life| life.first_us);
-    lives
+    let mut incarnations: Vec<AppIncarnation> = incarnations.into_values().collect();
+    incarnations.sort_by_key(|incarnation| incarnation.first_us);
+    incarnations
 }
 
 /// No life begins before the one before it has ended, and epochs only grow.
-pub fn check_one_at_a_time(lives: &[Life]) {
-    for pair in lives.windows(2) {
+pub fn assert_no_overlap(incarnations: &[AppIncarnation]) {
+    for pair in incarnations.windows(2) {
         assert!(pair[0].last_us < pair[1].first_us, "two copies at one moment: {pair:?}");
         assert!(pair[0].epoch <= pair[1].epoch, "an epoch went back: {pair:?}");
     }

@@ -13,11 +13,11 @@ pub struct Terminal {
 
 impl Terminal {
     pub fn new(dir: &Path, services: &Services) -> Terminal {
-        Terminal::of(dir, services.socket(1))
+        Terminal::for_cluster(dir, services.socket(1))
     }
 
     /// Of a cluster with this socket, or in this folder of a `quorate dev`.
-    pub fn of(dir: &Path, cluster: PathBuf) -> Terminal {
+    pub fn for_cluster(dir: &Path, cluster: PathBuf) -> Terminal {
         let bin = dir.join("bin");
         std::fs::create_dir_all(&bin).unwrap();
         std::os::unix::fs::symlink(program(), bin.join("quorate")).unwrap();
@@ -39,7 +39,7 @@ impl Terminal {
     }
 
     #[track_caller]
-    pub fn done(&self, line: &str) -> String {
+    pub fn run_ok(&self, line: &str) -> String {
         let output = self.run(line);
         assert!(output.status.success(), "{line}: {}{}", stdout(&output), stderr(&output));
         stdout(&output)
@@ -47,8 +47,8 @@ impl Terminal {
 }
 
 pub fn add_sleeper(terminal: &Terminal, group: &str, resource: &str) {
-    terminal.done(&format!("quorate group create {group}"));
-    terminal.done(&format!("quorate resource create {resource} --group {group} --type 'Generic Application'"));
-    terminal.done(&format!("quorate resource set {resource} CommandLine='sleep 1000' CurrentDirectory=/"));
-    terminal.done(&format!("quorate group online {group}"));
+    terminal.run_ok(&format!("quorate group create {group}"));
+    terminal.run_ok(&format!("quorate resource create {resource} --group {group} --type 'Generic Application'"));
+    terminal.run_ok(&format!("quorate resource set {resource} CommandLine='sleep 1000' CurrentDirectory=/"));
+    terminal.run_ok(&format!("quorate group online {group}"));
 }

@@ -1,7 +1,7 @@
 //! One attempt of a resource whose type is a library, as the contract of resource libraries has it (`resource-contract`).
 
-use super::link::{Line, check};
-use super::{LibraryHost, LibraryHosts, opening};
+use super::link::{Channel, into_result};
+use super::{LibraryHost, LibraryHosts, open_request};
 use host_proto::library::{Entry, SignalledFailure, Status, from_library};
 use model::Win32Code;
 use resource_abi::state;
@@ -12,19 +12,19 @@ use std::time::Duration;
 use tokio::time::timeout;
 
 /// How long a process that only this resource has may take to return from a call that was cut off.
-const COURTESY: Duration = Duration::from_secs(1);
+const INTERRUPTED_CALL_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// What an attempt has of a library's process.
 pub(crate) struct AttemptLibrary {
     hosts: Rc<LibraryHosts>,
     host: RefCell<Option<Rc<LibraryHost>>>,
     /// Since the library was asked to open the resource.
-    line: RefCell<Option<Rc<Line>>>,
+    channel: RefCell<Option<Rc<Channel>>>,
     /// `Online` or `Offline` has returned, and a worker of the library goes on with it.
     is_pending: Cell<bool>,
     /// The library has given an event for failures, and it is signalled.
     has_event: Cell<bool>,
-    event: Cell<bool>,
+    event_signalled: Cell<bool>,
 }
 
 /// The type of the resource. Its means are those of the attempt.
@@ -32,36 +32,44 @@ pub(crate) struct LibraryResource(pub(crate) Rc<AttemptLibrary>);
 
 impl AttemptLibrary {
     pub(crate) fn new(hosts: Rc<LibraryHosts>) -> AttemptLibrary {
-        let (host, line, is_pending) = (RefCell::default(), RefCell::default(), Cell::new(false));
-        AttemptLibrary { hosts, host, line, is_pending, has_event: Cell::new(false), event: Cell::new(false) }
+        let (host, channel, is_pending) = (RefCell::default(), RefCell::default(), Cell::new(false));
+        AttemptLibrary {
+            hosts,
+            host,
+            channel,
+            is_pending,
+            has_event: Cell::new(false),
+            event_signalled: Cell::new(false),
+        }
     }
 
-    pub(super) fn line(&self) -> Result<Rc<Line>, Failure> {
-        let line = self.line.borrow().clone();
-        line.ok_or_else(|| Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the library was not asked to open it"))
+    pub(super) fn channel(&self) -> Result<Rc<Channel>, Failure> {
+        let channel = self.channel.borrow().clone();
+        channel
+            .ok_or_else(|| Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the library was not asked to open it"))
     }
 
     async fn open(&self, context: &Context) -> Result<(), Failure> {
-        let host = self.hosts.join(&context.start);
+        let host = self.hosts.acquire(&context.start);
         *self.host.borrow_mut() = Some(Rc::clone(&host));
         let log = context.log_lines();
-        let line = host.link(&self.hosts, &context.start, &log).await?.next_line(log);
-        *self.line.borrow_mut() = Some(Rc::clone(&line));
-        check(line.call(opening(&context.start, &context.node)).await?)
+        let channel = host.link(&self.hosts, &context.start, &log).await?.open_next_channel(log);
+        *self.channel.borrow_mut() = Some(Rc::clone(&channel));
+        into_result(channel.call(open_request(&context.start, &context.node)).await?)
     }
 
     /// Calls `Online` or `Offline`, and follows what the library reports until the resource is in the state that is wanted.
-    async fn change(&self, context: &Context, entry: Entry, wanted: i32) -> Result<(), Failure> {
+    async fn transition(&self, context: &Context, entry: Entry, desired: i32) -> Result<(), Failure> {
         const PENDING: u32 = Win32Code::ERROR_IO_PENDING.0;
-        let line = self.line()?;
-        line.forget_reports();
+        let channel = self.channel()?;
+        channel.discard_status_reports();
         self.is_pending.set(false);
-        match line.enter(entry).await? {
+        match channel.call_entry_point(entry).await? {
             0 => Ok(()),
             PENDING => {
                 // It stays so when this is cut off.
                 self.is_pending.set(true);
-                let result = self.follow(context, &line, wanted).await;
+                let result = self.wait_for_state(context, &channel, desired).await;
                 self.is_pending.set(false);
                 result
             }
@@ -72,33 +80,33 @@ impl AttemptLibrary {
         }
     }
 
-    async fn follow(&self, context: &Context, line: &Line, wanted: i32) -> Result<(), Failure> {
+    async fn wait_for_state(&self, context: &Context, channel: &Channel, desired: i32) -> Result<(), Failure> {
         let mut check_point = 0;
         loop {
-            while let Some(told) = line.next_told() {
-                match told {
-                    from_library::Message::Status(status) if status.state == wanted => return Ok(()),
+            while let Some(notification) = channel.next_notification() {
+                match notification {
+                    from_library::Message::Status(status) if status.state == desired => return Ok(()),
                     from_library::Message::Status(status) if is_pending(&status) => {
                         // The same again is no progress.
                         if std::mem::replace(&mut check_point, status.check_point) != status.check_point {
                             context.progress();
                         }
                     }
-                    from_library::Message::Status(status) => return Err(reported(&status)),
-                    other => self.heed(context, &other)?,
+                    from_library::Message::Status(status) => return Err(failure_from_status(&status)),
+                    other => self.handle_notification(context, &other)?,
                 }
             }
-            line.changed().await?;
+            channel.changed().await?;
         }
     }
 
     /// What a library may say at any time.
-    fn heed(&self, context: &Context, told: &from_library::Message) -> Result<(), Failure> {
-        match told {
+    fn handle_notification(&self, context: &Context, notification: &from_library::Message) -> Result<(), Failure> {
+        match notification {
             from_library::Message::Locked(locked) => context.lock(*locked),
             from_library::Message::Event(signalled) => {
                 self.has_event.set(true);
-                self.event.set(*signalled);
+                self.event_signalled.set(*signalled);
             }
             from_library::Message::Failure(failure) => return Err(signalled(failure)),
             _ => {}
@@ -107,39 +115,41 @@ impl AttemptLibrary {
     }
 
     /// Ends when the library or its process says that the resource has failed.
-    async fn failed(&self, context: &Context) -> Failure {
-        let line = match self.line() {
-            Ok(line) => line,
+    async fn wait_for_failure(&self, context: &Context) -> Failure {
+        let channel = match self.channel() {
+            Ok(channel) => channel,
             Err(failure) => return failure,
         };
         loop {
-            while let Some(told) = line.next_told() {
-                match &told {
-                    from_library::Message::Status(status) if status.state == state::FAILED => return reported(status),
+            while let Some(notification) = channel.next_notification() {
+                match &notification {
+                    from_library::Message::Status(status) if status.state == state::FAILED => {
+                        return failure_from_status(status);
+                    }
                     // Reports count only while the resource is pending.
                     from_library::Message::Status(_) => {}
                     other => {
-                        if let Err(failure) = self.heed(context, other) {
+                        if let Err(failure) = self.handle_notification(context, other) {
                             return failure;
                         }
                     }
                 }
             }
-            if self.event.get() {
-                if let Err(failure) = self.ask(Entry::IsAlive).await {
+            if self.event_signalled.get() {
+                if let Err(failure) = self.check_health(Entry::IsAlive).await {
                     return failure;
                 }
                 // Not before: this call may be dropped while it waits, and made again.
-                self.event.set(false);
-            } else if let Err(failure) = line.changed().await {
+                self.event_signalled.set(false);
+            } else if let Err(failure) = channel.changed().await {
                 return failure;
             }
         }
     }
 
     /// Calls `LooksAlive` or `IsAlive`.
-    async fn ask(&self, entry: Entry) -> Result<(), Failure> {
-        if self.line()?.enter(entry).await? != 0 {
+    async fn check_health(&self, entry: Entry) -> Result<(), Failure> {
+        if self.channel()?.call_entry_point(entry).await? != 0 {
             return Ok(());
         }
         let name = if entry == Entry::IsAlive { "IsAlive" } else { "LooksAlive" };
@@ -148,36 +158,37 @@ impl AttemptLibrary {
 
     /// Calls `Cancel` for a worker that goes on with what is no longer wanted. `Terminate` ends what then is left.
     async fn cancel(&self) {
-        if let Ok(line) = self.line()
+        if let Ok(channel) = self.channel()
             && self.is_pending.take()
         {
             // One that does not return has no say.
-            let _ = timeout(COURTESY, line.enter(Entry::Cancel)).await;
+            let _ = timeout(INTERRUPTED_CALL_TIMEOUT, channel.call_entry_point(Entry::Cancel)).await;
         }
     }
 
     /// A call that hangs is not waited for: the process ends when the attempt does.
     async fn terminate(&self, limit: Duration) {
-        if let Ok(line) = self.line()
-            && !line.hangs(limit)
+        if let Ok(channel) = self.channel()
+            && !channel.is_hung(limit)
         {
             // A process that has ended has nothing left to terminate.
-            let _ = line.enter(Entry::Terminate).await;
+            let _ = channel.call_entry_point(Entry::Terminate).await;
         }
     }
 
     /// Has the library close the resource, and ends its process unless others share it.
-    pub(crate) async fn end(&self, limit: Duration) {
-        let (host, line) = (self.host.take(), self.line.take());
+    pub(crate) async fn cleanup(&self, limit: Duration) {
+        let (host, channel) = (self.host.take(), self.channel.take());
         let Some(host) = host else { return };
-        let mut in_order = true;
-        if let Some(line) = line {
-            let patience = if line.is_idle() || host.shared_by.is_some() { limit } else { COURTESY };
-            let closing = async { !line.hangs(limit) && line.enter(Entry::Close).await.is_ok() };
-            in_order = timeout(patience, closing).await.unwrap_or(false);
-            line.close();
+        let mut closed_cleanly = true;
+        if let Some(channel) = channel {
+            let close_timeout =
+                if channel.is_idle() || host.shared_by.is_some() { limit } else { INTERRUPTED_CALL_TIMEOUT };
+            let closing = async { !channel.is_hung(limit) && channel.call_entry_point(Entry::Close).await.is_ok() };
+            closed_cleanly = timeout(close_timeout, closing).await.unwrap_or(false);
+            channel.close();
         }
-        self.hosts.leave(host, in_order).await;
+        self.hosts.release(host, closed_cleanly).await;
     }
 }
 
@@ -185,7 +196,7 @@ fn is_pending(status: &Status) -> bool {
     [state::ONLINE_PENDING, state::OFFLINE_PENDING].contains(&status.state)
 }
 
-fn reported(status: &Status) -> Failure {
+fn failure_from_status(status: &Status) -> Failure {
     let what = match status.state {
         state::FAILED => "the library reports that it has failed".to_owned(),
         other => format!("the library reports the state {other}, which it was not asked for"),
@@ -212,11 +223,11 @@ impl ResourceType for LibraryResource {
     }
 
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.0.change(context, Entry::Online, state::ONLINE))
+        Box::pin(self.0.transition(context, Entry::Online, state::ONLINE))
     }
 
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.0.change(context, Entry::Offline, state::OFFLINE))
+        Box::pin(self.0.transition(context, Entry::Offline, state::OFFLINE))
     }
 
     fn cancel<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
@@ -225,17 +236,17 @@ impl ResourceType for LibraryResource {
 
     fn terminate<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
-            self.0.terminate(context.start.call_limit()).await;
+            self.0.terminate(context.start.call_timeout()).await;
             Ok(())
         })
     }
 
     fn looks_alive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.0.ask(Entry::LooksAlive))
+        Box::pin(self.0.check_health(Entry::LooksAlive))
     }
 
     fn is_alive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.0.ask(Entry::IsAlive))
+        Box::pin(self.0.check_health(Entry::IsAlive))
     }
 
     /// [`AttemptLibrary::end`] does it, because it has to be done whatever was cut off.
@@ -243,12 +254,12 @@ impl ResourceType for LibraryResource {
         Box::pin(async {})
     }
 
-    fn failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
-        Some(Box::pin(self.0.failed(context)))
+    fn watch_failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
+        Some(Box::pin(self.0.wait_for_failure(context)))
     }
 
     /// Unless it has given an event, which tells more.
-    fn looks_closer(&self) -> bool {
+    fn needs_looks_alive(&self) -> bool {
         !self.0.has_event.get()
     }
 }

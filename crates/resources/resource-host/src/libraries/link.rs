@@ -5,7 +5,7 @@ use host_proto::library::{Entry, FromLibrary, Log, Returned, ToLibrary, from_lib
 use model::Win32Code;
 use resource_abi::level;
 use resource_types::Failure;
-use resource_types::process::{LineReceiver, Process, Signal, Stream};
+use resource_types::context::process::{LineReceiver, Process, Signal, Stream};
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::future::pending;
@@ -18,34 +18,34 @@ use tokio::task::{JoinHandle, spawn_local};
 use tokio::time::{Instant, timeout};
 
 /// How long what an ended process has said is read on.
-const LAST_WORDS: Duration = Duration::from_millis(200);
+const DRAIN_TIMEOUT: Duration = Duration::from_millis(200);
 const TIMER_PRECISION: Duration = Duration::from_millis(5);
 
 /// Ends the process when it is dropped.
 pub(crate) struct Link {
     shared: Rc<Shared>,
-    orders: UnboundedSender<ToLibrary>,
+    requests: UnboundedSender<ToLibrary>,
     serving: JoinHandle<()>,
 }
 
 #[derive(Default)]
 struct Shared {
     /// Why there will be no more answers.
-    ended: RefCell<Option<Failure>>,
-    lines: RefCell<BTreeMap<u32, Rc<Line>>>,
+    exit_failure: RefCell<Option<Failure>>,
+    channels: RefCell<BTreeMap<u32, Rc<Channel>>>,
 }
 
 /// What is said about one resource.
-pub(crate) struct Line {
+pub(crate) struct Channel {
     number: u32,
     shared: Rc<Shared>,
-    orders: UnboundedSender<ToLibrary>,
+    requests: UnboundedSender<ToLibrary>,
     log: LineReceiver,
     last_call: Cell<u64>,
     /// Calls that have not returned, and since when.
-    under_way: RefCell<BTreeMap<u64, Instant>>,
+    in_flight: RefCell<BTreeMap<u64, Instant>>,
     returned: RefCell<BTreeMap<u64, Returned>>,
-    told: RefCell<VecDeque<from_library::Message>>,
+    notifications: RefCell<VecDeque<from_library::Message>>,
     closed: Cell<bool>,
     changed: Notify,
 }
@@ -53,42 +53,42 @@ pub(crate) struct Line {
 impl Link {
     pub(crate) fn new(socket: UnixStream, process: Box<dyn Process>) -> Link {
         let shared: Rc<Shared> = Rc::default();
-        let (orders, taken) = unbounded_channel();
-        let serving = spawn_local(serve(socket, process, taken, Rc::clone(&shared)));
-        Link { shared, orders, serving }
+        let (requests, receiver) = unbounded_channel();
+        let serving = spawn_local(serve(socket, process, receiver, Rc::clone(&shared)));
+        Link { shared, requests, serving }
     }
 
-    pub(crate) fn has_ended(&self) -> bool {
-        self.shared.ended.borrow().is_some()
+    pub(crate) fn has_exited(&self) -> bool {
+        self.shared.exit_failure.borrow().is_some()
     }
 
     /// For a resource that is to be opened; 0 for the library itself.
-    pub(crate) fn line(&self, number: u32, log: LineReceiver) -> Rc<Line> {
-        let line = Rc::new(Line {
+    pub(crate) fn open_channel(&self, number: u32, log: LineReceiver) -> Rc<Channel> {
+        let channel = Rc::new(Channel {
             number,
             shared: Rc::clone(&self.shared),
-            orders: self.orders.clone(),
+            requests: self.requests.clone(),
             log,
             last_call: Cell::new(0),
-            under_way: RefCell::default(),
+            in_flight: RefCell::default(),
             returned: RefCell::default(),
-            told: RefCell::default(),
+            notifications: RefCell::default(),
             closed: Cell::new(false),
             changed: Notify::new(),
         });
-        self.shared.lines.borrow_mut().insert(number, Rc::clone(&line));
-        line
+        self.shared.channels.borrow_mut().insert(number, Rc::clone(&channel));
+        channel
     }
 
     /// That of the library itself.
-    pub(crate) fn own_line(&self) -> Option<Rc<Line>> {
-        self.shared.lines.borrow().get(&0).cloned()
+    pub(crate) fn library_channel(&self) -> Option<Rc<Channel>> {
+        self.shared.channels.borrow().get(&0).cloned()
     }
 
     /// As [`Link::line`], for one more resource.
-    pub(crate) fn next_line(&self, log: LineReceiver) -> Rc<Line> {
-        let last = self.shared.lines.borrow().last_key_value().map_or(0, |(number, _)| *number);
-        self.line(last + 1, log)
+    pub(crate) fn open_next_channel(&self, log: LineReceiver) -> Rc<Channel> {
+        let last = self.shared.channels.borrow().last_key_value().map_or(0, |(number, _)| *number);
+        self.open_channel(last + 1, log)
     }
 }
 
@@ -101,14 +101,14 @@ impl Drop for Link {
 async fn serve(
     socket: UnixStream,
     mut process: Box<dyn Process>,
-    mut orders: UnboundedReceiver<ToLibrary>,
+    mut requests: UnboundedReceiver<ToLibrary>,
     shared: Rc<Shared>,
 ) {
     let (reading, mut writing) = socket.into_split();
     let mut reader = FrameReader::new(reading);
     let write = async {
-        while let Some(order) = orders.recv().await {
-            if write_message(&mut writing, &order).await.is_err() {
+        while let Some(request) = requests.recv().await {
+            if write_message(&mut writing, &request).await.is_err() {
                 break;
             }
         }
@@ -120,43 +120,43 @@ async fn serve(
         () = shared.read(&mut reader) => {}
         _ = process.exited() => {}
     }
-    let _ = timeout(LAST_WORDS, shared.read(&mut reader)).await;
+    let _ = timeout(DRAIN_TIMEOUT, shared.read(&mut reader)).await;
     // One that has only closed the connection cannot be told anything.
     process.signal_group(Signal::KILL);
     let exit = process.exited().await;
     let message = format!("the process in which its library runs {exit}");
-    *shared.ended.borrow_mut() = Some(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
-    for line in shared.lines.borrow().values() {
-        line.changed.notify_waiters();
+    *shared.exit_failure.borrow_mut() = Some(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
+    for channel in shared.channels.borrow().values() {
+        channel.changed.notify_waiters();
     }
 }
 
 impl Shared {
     async fn read(&self, reader: &mut FrameReader<tokio::net::unix::OwnedReadHalf>) {
         while let Ok(Some(FromLibrary { resource, message })) = reader.next().await {
-            let line = self.lines.borrow().get(&resource).cloned();
-            if let (Some(line), Some(message)) = (line, message) {
-                line.take(message);
+            let channel = self.channels.borrow().get(&resource).cloned();
+            if let (Some(channel), Some(message)) = (channel, message) {
+                channel.handle_message(message);
             }
         }
     }
 }
 
-impl Line {
-    fn take(&self, message: from_library::Message) {
+impl Channel {
+    fn handle_message(&self, message: from_library::Message) {
         match message {
             from_library::Message::Returned(returned) => {
-                if self.under_way.borrow_mut().remove(&returned.call).is_some() {
+                if self.in_flight.borrow_mut().remove(&returned.call).is_some() {
                     self.returned.borrow_mut().insert(returned.call, returned);
                 }
             }
-            from_library::Message::Log(Log { level, text }) => self.write(level, &text),
-            told => self.told.borrow_mut().push_back(told),
+            from_library::Message::Log(Log { level, text }) => self.write_log(level, &text),
+            notification => self.notifications.borrow_mut().push_back(notification),
         }
         self.changed.notify_waiters();
     }
 
-    fn write(&self, level: i32, text: &str) {
+    fn write_log(&self, level: i32, text: &str) {
         match level {
             level::INFORMATION => (self.log)(Stream::Stdout, text),
             level::WARNING => (self.log)(Stream::Stderr, &format!("warning: {text}")),
@@ -166,20 +166,22 @@ impl Line {
     }
 
     /// What the library has said by itself, oldest first.
-    pub(crate) fn next_told(&self) -> Option<from_library::Message> {
-        self.told.borrow_mut().pop_front()
+    pub(crate) fn next_notification(&self) -> Option<from_library::Message> {
+        self.notifications.borrow_mut().pop_front()
     }
 
     /// What was reported before does not count for what comes.
-    pub(crate) fn forget_reports(&self) {
-        self.told.borrow_mut().retain(|told| !matches!(told, from_library::Message::Status(_)));
+    pub(crate) fn discard_status_reports(&self) {
+        self.notifications
+            .borrow_mut()
+            .retain(|notification| !matches!(notification, from_library::Message::Status(_)));
     }
 
     /// Ends when something has come since the caller looked, or fails when nothing will.
     pub(crate) async fn changed(&self) -> Result<(), Failure> {
         let changed = self.changed.notified();
-        let ended = self.shared.ended.borrow().clone();
-        match ended.or_else(|| self.closed.get().then(closed)) {
+        let exit_failure = self.shared.exit_failure.borrow().clone();
+        match exit_failure.or_else(|| self.closed.get().then(closed)) {
             Some(failure) => Err(failure),
             None => {
                 changed.await;
@@ -192,9 +194,9 @@ impl Line {
     pub(crate) async fn call(&self, message: to_library::Message) -> Result<Returned, Failure> {
         let call = self.last_call.get() + 1;
         self.last_call.set(call);
-        self.under_way.borrow_mut().insert(call, Instant::now());
+        self.in_flight.borrow_mut().insert(call, Instant::now());
         // It is not taken when the process has ended.
-        let _ = self.orders.send(ToLibrary { resource: self.number, call, message: Some(message) });
+        let _ = self.requests.send(ToLibrary { resource: self.number, call, message: Some(message) });
         loop {
             let returned = self.returned.borrow_mut().remove(&call);
             match returned {
@@ -204,23 +206,23 @@ impl Line {
         }
     }
 
-    pub(crate) async fn enter(&self, entry: Entry) -> Result<u32, Failure> {
+    pub(crate) async fn call_entry_point(&self, entry: Entry) -> Result<u32, Failure> {
         Ok(self.call(to_library::Message::Entry(entry.into())).await?.code)
     }
 
     pub(crate) fn is_idle(&self) -> bool {
-        self.under_way.borrow().is_empty()
+        self.in_flight.borrow().is_empty()
     }
 
     /// Whether a call has not returned for this long.
-    pub(crate) fn hangs(&self, limit: Duration) -> bool {
+    pub(crate) fn is_hung(&self, limit: Duration) -> bool {
         // A timer that has fired may be some microseconds ahead.
-        self.under_way.borrow().values().any(|since| since.elapsed() + TIMER_PRECISION >= limit)
+        self.in_flight.borrow().values().any(|since| since.elapsed() + TIMER_PRECISION >= limit)
     }
 
     /// Nothing more is reported of the resource. Calls that still wait for an answer get none.
     pub(crate) fn close(&self) {
-        self.shared.lines.borrow_mut().remove(&self.number);
+        self.shared.channels.borrow_mut().remove(&self.number);
         self.closed.set(true);
         self.changed.notify_waiters();
     }
@@ -231,7 +233,7 @@ fn closed() -> Failure {
 }
 
 /// What the library or its process has refused, as a failure.
-pub(crate) fn check(returned: Returned) -> Result<(), Failure> {
+pub(crate) fn into_result(returned: Returned) -> Result<(), Failure> {
     match returned.code {
         0 => Ok(()),
         code => Err(Failure::new(Win32Code(code), returned.message)),

@@ -1,14 +1,14 @@
 //! What a Generic Application can be given besides its command line (docs/applications.md).
 
-use crate::support::{Host, Node, eventually, runs, start, status, text, with_property};
+use crate::support::{Host, Node, eventually, is_running, start, status, text, with_property};
 use host_proto::host::{NetworkNames, Start};
 use model::Value;
 use std::fs;
 use std::net::TcpListener;
 
 /// A line for a shell, with further properties.
-fn line(number: u8, line: &str, properties: &[(&str, Value)]) -> Start {
-    let start = start(number, 1, "Generic Application", &[("Shell", text("/bin/sh")), ("CommandLine", text(line))]);
+fn shell_command(number: u8, command: &str, properties: &[(&str, Value)]) -> Start {
+    let start = start(number, 1, "Generic Application", &[("Shell", text("/bin/sh")), ("CommandLine", text(command))]);
     properties.iter().fold(start, |start, (name, value)| with_property(start, name, value.clone()))
 }
 
@@ -17,9 +17,9 @@ fn is_root() -> bool {
 }
 
 /// Ends with the reason for which the resource has failed, when nothing of it is left.
-async fn failure(host: &mut Host, start: Start) -> String {
+async fn start_and_expect_failure(host: &mut Host, start: Start) -> String {
     let number = start.resource[0];
-    host.ask_start(start).await;
+    host.send_start(start).await;
     let report = host.outcome(number).await;
     match status(&report) {
         "failed" => assert_eq!(status(&host.report(number).await), "gone"),
@@ -29,23 +29,26 @@ async fn failure(host: &mut Host, start: Start) -> String {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn an_application_runs_as_its_user_and_within_its_limits() {
+async fn application_runs_as_its_user_within_its_limits() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
-    let tells = "echo i am $(id -u) $(id -g) of $(id -G); echo home $HOME $USER; echo in $(pwd); \
+    let script = "echo i am $(id -u) $(id -g) of $(id -G); echo home $HOME $USER; echo in $(pwd); \
                  echo limits $(ulimit -n) $(ulimit -Hn); echo to errors >/dev/stderr; exec sleep 1000";
     let nofile = ("Limits", Value::MultiSz(vec!["nofile=100:200".into()]));
-    let as_daemon = line(1, tells, &[("User", text("daemon")), nofile]);
+    let as_daemon = shell_command(1, script, &[("User", text("daemon")), nofile]);
     if !is_root() {
-        assert!(failure(&mut host, as_daemon).await.contains("the service does not run as root"));
+        assert!(start_and_expect_failure(&mut host, as_daemon).await.contains("the service does not run as root"));
         return lab::skip("run it as root to start programs as other users");
     }
     host.bring_online(as_daemon).await;
     for expected in ["i am 1 1 of 1", "home /usr/sbin daemon", "in /usr/sbin", "limits 100 200", "to errors"] {
         assert_eq!(host.line(expected).await.1, expected);
     }
-    let as_number =
-        line(2, "echo he is $(id -u) $(id -g); exec sleep 1000", &[("User", text("4321")), ("Group", text("daemon"))]);
+    let as_number = shell_command(
+        2,
+        "echo he is $(id -u) $(id -g); exec sleep 1000",
+        &[("User", text("4321")), ("Group", text("daemon"))],
+    );
     host.bring_online(as_number).await;
     assert_eq!(host.line("he is").await.1, "he is 4321 1");
     // It dies with the host all the same.
@@ -54,7 +57,7 @@ async fn an_application_runs_as_its_user_and_within_its_limits() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn what_it_cannot_be_is_told() {
+async fn invalid_options_fail_with_a_reason() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let cases = [
@@ -65,13 +68,14 @@ async fn what_it_cannot_be_is_told() {
         ("HealthCheck", text("https://127.0.0.1/"), "a command can do it"),
     ];
     for (number, (name, value, reason)) in (1..).zip(cases) {
-        let told = failure(&mut host, line(number, "exec sleep 1000", &[(name, value)])).await;
-        assert!(told.contains(reason), "{told}");
+        let message =
+            start_and_expect_failure(&mut host, shell_command(number, "exec sleep 1000", &[(name, value)])).await;
+        assert!(message.contains(reason), "{message}");
     }
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn before_their_level_such_properties_are_the_users_own() {
+async fn options_are_plain_properties_below_their_functional_level() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let properties = [
@@ -83,7 +87,7 @@ async fn before_their_level_such_properties_are_the_users_own() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn it_is_asked_to_end_by_its_signal_and_what_had_to_be_killed_is_told() {
+async fn stop_uses_the_stop_signal_and_reports_forced_kills() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let interrupted = "trap 'echo interrupted; exit 0' INT; trap '' TERM; echo ready; while :; do sleep 0.01; done";
@@ -94,36 +98,39 @@ async fn it_is_asked_to_end_by_its_signal_and_what_had_to_be_killed_is_told() {
         (stubborn, ("TerminateDelay", Value::Dword(50)), "it had not ended 50 ms after SIGTERM (TerminateDelay)"),
         (leaves, ("TerminateDelay", Value::Dword(20_000)), "it had left 1 of its processes running when it ended"),
     ];
-    for (number, (script, property, told)) in (1..).zip(cases) {
-        host.bring_online(line(number, script, &[property])).await;
+    for (number, (script, property, message)) in (1..).zip(cases) {
+        host.bring_online(shell_command(number, script, &[property])).await;
         host.line("ready").await;
         host.lines.retain(|(_, _, line)| line != "ready");
-        host.ask_stop(number, 1).await;
+        host.send_stop(number, 1).await;
         let report = host.report(number).await;
-        assert_eq!((status(&report), report.message.as_str()), ("offline", told));
+        assert_eq!((status(&report), report.message.as_str()), ("offline", message));
     }
     host.line("interrupted").await;
 }
 
 /// As a second server of one data directory, or of one port.
 #[tokio::test(flavor = "current_thread")]
-async fn one_whose_place_is_taken_is_never_online_although_somebody_answers() {
+async fn application_is_not_online_when_another_server_passes_its_check() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let other = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = format!("tcp://{}", other.local_addr().unwrap());
     let properties = [("HealthCheck", text(&address)), ("StartupTime", Value::Dword(10_000))];
-    let second = line(1, "sleep 0.2; echo the port is taken >&2; exit 1", &properties);
-    assert_eq!(failure(&mut host, second).await, "the application ended with exit status 1: the port is taken");
+    let second = shell_command(1, "sleep 0.2; echo the port is taken >&2; exit 1", &properties);
+    assert_eq!(
+        start_and_expect_failure(&mut host, second).await,
+        "the application ended with exit status 1: the port is taken"
+    );
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn it_is_online_when_its_health_check_is_good_and_fails_when_it_is_not() {
+async fn health_check_decides_online_and_failed() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let check = format!("test -e {} || {{ echo it is cold >&2; exit 1; }}", node.file("warm").display());
     let properties = [("HealthCheck", text(check)), ("HealthCheckTimeout", Value::Dword(20_000))];
-    host.ask_start(Start { looks_alive_ms: 20, ..line(1, "exec sleep 1000", &properties) }).await;
+    host.send_start(Start { looks_alive_ms: 20, ..shell_command(1, "exec sleep 1000", &properties) }).await;
     host.line("not good yet: it is cold").await;
     assert!(host.reports.is_empty(), "{:?}", host.reports);
     fs::write(node.file("warm"), "").unwrap();
@@ -131,52 +138,60 @@ async fn it_is_online_when_its_health_check_is_good_and_fails_when_it_is_not() {
     fs::remove_file(node.file("warm")).unwrap();
     let report = host.report(1).await;
     assert_eq!((status(&report), report.message.as_str()), ("failed", "its health check was not good: it is cold"));
-    host.ask_terminate(1, 1).await;
+    host.send_terminate(1, 1).await;
     assert_eq!(status(&host.report(1).await), "gone");
 
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = format!("tcp://{}", listener.local_addr().unwrap());
-    host.bring_online(Start { looks_alive_ms: 20, ..line(2, "exec sleep 1000", &[("HealthCheck", text(address))]) })
-        .await;
+    host.bring_online(Start {
+        looks_alive_ms: 20,
+        ..shell_command(2, "exec sleep 1000", &[("HealthCheck", text(address))])
+    })
+    .await;
     drop(listener);
     let report = host.report(2).await;
     assert!(status(&report) == "failed" && report.message.contains("cannot be reached"), "{report:?}");
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn its_last_words_say_why_it_ended() {
+async fn failure_message_includes_the_last_output_line() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
-    let told = failure(&mut host, line(1, "echo starting; echo 'port 80 is in use' >&2; echo; exit 3", &[])).await;
-    assert_eq!(told, "the application ended with exit status 3: port 80 is in use");
-    let told = failure(&mut host, line(2, "sleep 1000 & echo $! >/dev/null; exit 0", &[])).await;
-    assert!(told.ends_with("has to stay in the foreground"), "{told}");
+    let message = start_and_expect_failure(
+        &mut host,
+        shell_command(1, "echo starting; echo 'port 80 is in use' >&2; echo; exit 3", &[]),
+    )
+    .await;
+    assert_eq!(message, "the application ended with exit status 3: port 80 is in use");
+    let message =
+        start_and_expect_failure(&mut host, shell_command(2, "sleep 1000 & echo $! >/dev/null; exit 0", &[])).await;
+    assert!(message.ends_with("has to stay in the foreground"), "{message}");
     // One that has been up for long enough has failed only then.
     let ends = format!("until test -e {}; do sleep 0.01; done; echo bye; exit 0", node.file("end").display());
-    host.bring_online(line(3, &ends, &[])).await;
+    host.bring_online(shell_command(3, &ends, &[])).await;
     fs::write(node.file("end"), "").unwrap();
     assert_eq!(host.report(3).await.message, "the application ended with exit status 0: bye");
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn the_network_name_of_its_group_is_the_name_of_its_machine() {
+async fn network_name_becomes_the_host_name() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let names = NetworkNames { name: "SHOP".into(), host: "shop".into(), domain: "example.org".into() };
-    let tells = format!(
+    let script = format!(
         "echo $$ >{}; echo named $(uname -n) $COMPUTERNAME $_CLUSTER_NETWORK_FQDN_; exec sleep 1000",
         node.file("pid").display()
     );
-    let start = line(1, &tells, &[("UseNetworkName", Value::Dword(1))]);
+    let start = shell_command(1, &script, &[("UseNetworkName", Value::Dword(1))]);
     host.bring_online(Start { network_names: Some(names), ..start.clone() }).await;
     let own = rustix::system::uname().nodename().to_string_lossy().into_owned();
     let seen = if is_root() { "shop" } else { &own };
     assert_eq!(host.line("named ").await.1, format!("named {seen} SHOP shop.example.org"));
     assert_eq!(rustix::system::uname().nodename().to_string_lossy(), own, "the machine keeps its name");
     let pid = node.number("pid");
-    host.ask_stop(1, 1).await;
+    host.send_stop(1, 1).await;
     assert_eq!(status(&host.report(1).await), "offline");
-    eventually("it has ended", || !runs(pid));
+    eventually("it has ended", || !is_running(pid));
     host.bring_online(Start { attempt: 2, ..start }).await;
     host.line("its group has no Network Name").await;
 }

@@ -1,7 +1,7 @@
 //! Generic Application, and what every type gets from the host.
 
 use crate::support::{
-    Host, Node, application, arguments, eventually, passed_on_descriptors, runs, shell, start, status, text,
+    Host, Node, application, arguments, eventually, inheritable_descriptors, is_running, shell, start, status, text,
     with_property, without_health_checks,
 };
 use model::Value;
@@ -9,29 +9,29 @@ use rustix::process::Signal;
 use std::time::{Duration, Instant};
 
 /// Writes its pid, and ends in order at SIGTERM.
-const GENTLE: &str = "trap 'echo ending; exit 0' TERM; echo $$ > $D/pid; while :; do sleep 0.01; done";
+const EXITS_ON_SIGTERM: &str = "trap 'echo ending; exit 0' TERM; echo $$ > $D/pid; while :; do sleep 0.01; done";
 
 #[tokio::test(flavor = "current_thread")]
-async fn an_application_comes_online_and_goes_offline() {
+async fn application_comes_online_and_goes_offline() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
-    host.bring_online(shell(&node, 1, 1, GENTLE)).await;
+    host.bring_online(shell(&node, 1, 1, EXITS_ON_SIGTERM)).await;
     let pid = node.number("pid");
-    assert!(runs(pid));
-    host.ask_stop(1, 1).await;
+    assert!(is_running(pid));
+    host.send_stop(1, 1).await;
     let report = host.report(1).await;
     assert_eq!((status(&report), report.sequence), ("offline", 2));
-    assert!(!runs(pid), "offline means that nothing is left");
+    assert!(!is_running(pid), "offline means that nothing is left");
     assert_eq!(host.line("ending").await.0, 1, "it had its time to end in order");
     // What is over is told again when it is asked about.
-    host.ask_stop(1, 1).await;
+    host.send_stop(1, 1).await;
     assert_eq!(host.report(1).await, report);
-    host.ask_terminate(1, 9).await;
+    host.send_terminate(1, 9).await;
     assert_eq!(status(&host.report(1).await), "gone");
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn what_ignores_sigterm_is_killed_with_all_its_processes() {
+async fn application_ignoring_sigterm_is_killed_with_its_descendants() {
     for without_cgroups in [false, true] {
         let node = Node::new();
         let mut host = Host::start_in(&node, without_cgroups).await;
@@ -41,11 +41,11 @@ async fn what_ignores_sigterm_is_killed_with_all_its_processes() {
         let start = with_property(shell(&node, 1, 1, script), "TerminateDelay", Value::Dword(100));
         host.bring_online(start).await;
         let pids = [node.number("pid"), node.number("child"), node.number("stray")];
-        let asked = Instant::now();
-        host.ask_stop(1, 1).await;
+        let requested_at = Instant::now();
+        host.send_stop(1, 1).await;
         assert_eq!(status(&host.report(1).await), "offline");
-        assert!(asked.elapsed() >= Duration::from_millis(100), "SIGKILL comes after the delay");
-        assert_eq!(pids.map(runs), [false; 3]);
+        assert!(requested_at.elapsed() >= Duration::from_millis(100), "SIGKILL comes after the delay");
+        assert_eq!(pids.map(is_running), [false; 3]);
     }
 }
 
@@ -55,13 +55,13 @@ async fn terminate_does_not_wait() {
     let mut host = Host::start(&node).await;
     host.bring_online(shell(&node, 1, 1, "trap '' TERM; echo $$ > $D/pid; while :; do sleep 0.01; done")).await;
     let pid = node.number("pid");
-    host.ask_terminate(1, 1).await;
+    host.send_terminate(1, 1).await;
     assert_eq!(status(&host.report(1).await), "gone");
-    assert!(!runs(pid));
+    assert!(!is_running(pid));
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn what_cannot_run_fails_with_the_reason() {
+async fn start_errors_fail_with_a_reason() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let plain = node.file("plain");
@@ -79,7 +79,7 @@ async fn what_cannot_run_fails_with_the_reason() {
     ];
     for (number, (mut start, code, reason)) in cases.into_iter().enumerate() {
         start.attempt = number as u64 + 1;
-        host.ask_start(start).await;
+        host.send_start(start).await;
         let report = host.report(9).await;
         assert_eq!((status(&report), report.code), ("failed, gone", code), "{report:?}");
         assert!(report.message.contains(reason), "{report:?}");
@@ -87,7 +87,7 @@ async fn what_cannot_run_fails_with_the_reason() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn the_end_of_an_application_is_seen_at_once() {
+async fn application_exit_is_detected_immediately() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     for attempt in 1..=10 {
@@ -103,14 +103,14 @@ async fn the_end_of_an_application_is_seen_at_once() {
             assert_eq!([status(&report), status(&host.report(1).await)], ["failed", "gone"]);
         }
     }
-    host.ask_start(shell(&node, 1, 11, "exit 3")).await;
+    host.send_start(shell(&node, 1, 11, "exit 3")).await;
     let report = host.report(1).await;
     let report = if status(&report) == "online" { host.report(1).await } else { report };
     assert_eq!(report.message, "the application ended with exit status 3");
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn output_goes_to_the_log_by_lines() {
+async fn output_is_logged_line_by_line() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let script = "echo one; echo two >&2; printf 'bad \\377 byte\\n'; head -c 20000 /dev/zero | tr '\\0' x; echo; \
@@ -121,12 +121,12 @@ async fn output_goes_to_the_log_by_lines() {
     assert_eq!(host.line("bad").await.1, "bad \u{fffd} byte");
     assert_eq!(host.line("xxxxx").await.1.len(), 8 * 1024 + "…".len());
     node.number("pid");
-    host.ask_terminate(1, 1).await;
+    host.send_terminate(1, 1).await;
     assert_eq!(host.line("last").await, (1, "last".to_owned()));
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn the_host_has_the_pipes_of_an_application_from_its_first_output_on() {
+async fn host_gets_the_pipes_on_first_output() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let script = "echo $$ > $D/pid; until test -e $D/speak; do sleep 0.01; done; echo late >&2; exec sleep 1000";
@@ -144,12 +144,12 @@ async fn the_host_has_the_pipes_of_an_application_from_its_first_output_on() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_flood_of_output_neither_blocks_nor_bloats_the_host() {
+async fn output_flood_neither_blocks_nor_bloats_the_host() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     // The host's messages are not read while this goes on.
-    host.ask_start(application(1, 1, "/usr/bin/yes a line of a flood that does not end")).await;
-    host.ask_start(shell(&node, 2, 1, GENTLE)).await;
+    host.send_start(application(1, 1, "/usr/bin/yes a line of a flood that does not end")).await;
+    host.send_start(shell(&node, 2, 1, EXITS_ON_SIGTERM)).await;
     node.number("pid");
     let read_bytes = |pid: i32| {
         let io = std::fs::read_to_string(format!("/proc/{pid}/io")).unwrap();
@@ -170,7 +170,7 @@ async fn a_flood_of_output_neither_blocks_nor_bloats_the_host() {
         memory_kb_after(10_000_000) < before_kb + 5_000
     });
     assert_eq!(status(&host.report(2).await), "online");
-    host.ask_stop(2, 1).await;
+    host.send_stop(2, 1).await;
     assert_eq!(status(&host.report(2).await), "offline");
     let flood = host.lines.iter().filter(|(_, _, line)| line.contains("a line of a flood")).count();
     assert!(flood <= 5_000, "{flood} lines were sent");
@@ -178,7 +178,7 @@ async fn a_flood_of_output_neither_blocks_nor_bloats_the_host() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn an_application_knows_who_it_is_and_nothing_of_the_host() {
+async fn application_gets_its_environment_and_no_host_descriptors() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let script = "env > $D/environment; readlink /proc/$$/fd/0 > $D/input; \
@@ -211,8 +211,8 @@ async fn an_application_knows_who_it_is_and_nothing_of_the_host() {
     }
     assert!(environment.contains("QUORATE_PROPERTY_COMMANDLINE=/bin/sh"));
     // What this test itself passes on is not the host's.
-    let passed_on = passed_on_descriptors();
-    let expected = |name: &String| ["0", "1", "2"].contains(&name.as_str()) || passed_on.contains(name);
+    let inherited = inheritable_descriptors();
+    let expected = |name: &String| ["0", "1", "2"].contains(&name.as_str()) || inherited.contains(name);
     eventually("it is no shell any more", || arguments(pid)[0] == "sleep");
     // While it starts it has its libraries open.
     eventually("it has nothing else open", || {
@@ -227,32 +227,32 @@ async fn an_application_knows_who_it_is_and_nothing_of_the_host() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn an_attempt_is_started_at_most_once() {
+async fn attempt_starts_at_most_once() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let counted = "echo start >> $D/starts; exec sleep 1000";
     host.bring_online(shell(&node, 1, 3, counted)).await;
     eventually("it has started", || node.text("starts") == "start\n");
     // Doubled and late messages.
-    host.ask_start(shell(&node, 1, 3, counted)).await;
-    host.ask_start(shell(&node, 1, 2, counted)).await;
+    host.send_start(shell(&node, 1, 3, counted)).await;
+    host.send_start(shell(&node, 1, 2, counted)).await;
     // A newer attempt has to wait for the end of this one; it was used up by asking.
-    host.ask_start(shell(&node, 1, 4, counted)).await;
+    host.send_start(shell(&node, 1, 4, counted)).await;
     let refused = host.report(1).await;
     assert_eq!((status(&refused), refused.attempt), ("failed, gone", 4));
-    host.ask_terminate(1, 3).await;
+    host.send_terminate(1, 3).await;
     let gone = host.report(1).await;
     assert_eq!((status(&gone), gone.attempt), ("gone", 3));
-    host.ask_start(shell(&node, 1, 3, counted)).await;
+    host.send_start(shell(&node, 1, 3, counted)).await;
     assert_eq!(host.report(1).await, gone, "the last word of an attempt that is over");
-    host.ask_start(shell(&node, 1, 4, counted)).await;
+    host.send_start(shell(&node, 1, 4, counted)).await;
     host.bring_online(shell(&node, 1, 5, counted)).await;
     eventually("the fifth has started", || node.text("starts").lines().count() >= 2);
     assert_eq!(node.text("starts").lines().count(), 2);
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn the_lives_of_an_application_do_not_overlap() {
+async fn attempts_do_not_overlap() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let script = "trap 'echo end $QUORATE_ATTEMPT >> $D/lives; exit 0' TERM; \
@@ -260,26 +260,26 @@ async fn the_lives_of_an_application_do_not_overlap() {
     for attempt in 1..=5 {
         host.bring_online(shell(&node, 1, attempt, script)).await;
         eventually("it has started", || node.text("lives").contains(&format!("start {attempt} ")));
-        host.ask_stop(1, attempt).await;
+        host.send_stop(1, attempt).await;
         assert_eq!(status(&host.report(1).await), "offline");
     }
-    let lives = node.text("lives");
-    let words: Vec<(&str, &str)> = lives
+    let history = node.text("lives");
+    let events: Vec<(&str, &str)> = history
         .lines()
         .map(|line| line.split_once(' ').unwrap())
         .map(|(what, rest)| (what, rest.split(' ').next().unwrap()))
         .collect();
     let expected: Vec<(&str, &str)> =
         ["1", "2", "3", "4", "5"].into_iter().flat_map(|attempt| [("start", attempt), ("end", attempt)]).collect();
-    assert_eq!(words, expected);
+    assert_eq!(events, expected);
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_network_name_is_held() {
+async fn network_name_comes_online_and_goes_offline() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     host.bring_online(start(1, 1, "Network Name", &[("Name", text("cluster"))])).await;
-    host.ask_stop(1, 1).await;
+    host.send_stop(1, 1).await;
     assert_eq!(status(&host.report(1).await), "offline");
 }
 
@@ -288,15 +288,15 @@ async fn a_hundred_applications_run_at_once() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     for number in 1..=100 {
-        host.ask_start(application(number, 1, "/bin/sleep 1000")).await;
+        host.send_start(application(number, 1, "/bin/sleep 1000")).await;
     }
     for number in 1..=100 {
         assert_eq!(status(&host.report(number).await), "online");
     }
-    host.ask_finish().await;
+    host.send_finish().await;
     for number in 1..=100 {
         assert_eq!(status(&host.report(number).await), "offline");
     }
-    host.last_word().await;
+    host.release_message().await;
     node.expect_nothing_left_but(host.pid());
 }

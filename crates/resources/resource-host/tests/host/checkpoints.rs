@@ -28,7 +28,7 @@ fn saved(report: &ResourceReport) -> (String, u32) {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_file_is_there_before_its_resource_and_told_when_it_has_changed() {
+async fn file_is_restored_before_start_and_saved_on_change() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     host.bring_online(start(&node, 1, "port=80\n")).await;
@@ -36,18 +36,18 @@ async fn a_file_is_there_before_its_resource_and_told_when_it_has_changed() {
     // From now on this node has the newest one.
     assert_eq!(saved(&host.report(1).await), ("port=80\n".into(), 0o640));
     fs::write(node.file("web.conf"), "port=81\n").unwrap();
-    host.ask_stop(1, 1).await;
+    host.send_stop(1, 1).await;
     assert_eq!(saved(&host.report(1).await), ("port=81\n".into(), 0o640));
     assert_eq!(status(&host.report(1).await), "offline");
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_resource_does_not_start_without_its_file() {
+async fn resource_fails_if_its_file_cannot_be_restored() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let mut start = start(&node, 1, "");
     start.checkpoints[0].path = node.file("missing/web.conf").display().to_string();
-    host.ask_start(start).await;
+    host.send_start(start).await;
     let report = host.report(1).await;
     assert!(status(&report) == "failed, gone" && report.message.contains("missing/web.conf"), "{report:?}");
     assert_eq!(node.text("seen"), "");

@@ -1,6 +1,6 @@
 //! Containers, of a stand-in for podman (`container-engine.sh`): what runs in them is no child of the host, and ends with the lease all the same.
 
-use crate::support::{Host, Node, cgroups_or_skip, eventually, runs, signal, start, status, text};
+use crate::support::{Host, Node, cgroups_or_skip, eventually, is_running, signal, start, status, text};
 use host_proto::host::Start;
 use model::Value;
 use rustix::process::{Pid, Signal, kill_process_group};
@@ -13,9 +13,9 @@ struct Engine(Child);
 
 impl Engine {
     fn start(node: &Node) -> Engine {
-        let folder = node.file("engine");
-        fs::create_dir(&folder).unwrap();
-        let program = folder.join("podman");
+        let directory = node.file("engine");
+        fs::create_dir(&directory).unwrap();
+        let program = directory.join("podman");
         lab::write_script(&program, include_str!("container-engine.sh"));
         let mut daemon = Command::new("/bin/sh");
         daemon.arg(&program).arg("daemon").stdin(Stdio::null()).process_group(0);
@@ -34,7 +34,7 @@ async fn host(node: &Node) -> Option<(Engine, Host)> {
     cgroups_or_skip()?;
     let engine = Engine::start(node);
     let path = format!("{}:{}", node.file("engine").display(), std::env::var("PATH").unwrap());
-    let host = Host::start_with(node, "PATH", &path).await;
+    let host = Host::start_with_env(node, "PATH", &path).await;
     host.lease_ms(3_600_000);
     Some((engine, host))
 }
@@ -47,40 +47,40 @@ fn container(node: &Node, attempt: u64, command: &str) -> Start {
     start(1, attempt, "Container", &properties)
 }
 
-const STUBBORN: &str = "trap \"\" TERM; echo $$ > $D/pid; while :; do sleep 0.01; done";
+const IGNORES_SIGTERM: &str = "trap \"\" TERM; echo $$ > $D/pid; while :; do sleep 0.01; done";
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_container_comes_online_and_goes_offline() {
+async fn container_comes_online_and_goes_offline() {
     let node = Node::new();
     let Some((_engine, mut host)) = host(&node).await else { return };
-    host.ask_start(container(&node, 1, "trap \"exit 0\" TERM; echo $$ > $D/pid; while :; do sleep 0.01; done")).await;
+    host.send_start(container(&node, 1, "trap \"exit 0\" TERM; echo $$ > $D/pid; while :; do sleep 0.01; done")).await;
     let report = host.report(1).await;
     assert_eq!(status(&report), "online", "{report:?}");
     assert!(report.message.contains("of podman"), "{report:?}");
     let pid = node.number("pid");
-    assert!(runs(pid));
+    assert!(is_running(pid));
     let calls = node.text("engine/calls");
     assert!(calls.lines().any(|call| call.contains(" run ") && call.contains("--restart=no")), "{calls}");
-    host.ask_stop(1, 1).await;
+    host.send_stop(1, 1).await;
     let report = host.report(1).await;
     assert_eq!((status(&report), report.message.as_str()), ("offline", ""));
-    assert!(!runs(pid));
+    assert!(!is_running(pid));
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn the_reason_for_which_a_container_failed_is_told() {
+async fn container_failure_reports_the_reason() {
     let node = Node::new();
     let Some((_engine, mut host)) = host(&node).await else { return };
     let missing = start(2, 1, "Container", &[("Image", text("missing"))]);
-    host.ask_start(missing).await;
+    host.send_start(missing).await;
     let mut report = host.report(2).await;
     // What the engine says while it starts may be a sign of progress before it is the reason.
     while status(&report) == "progress" {
         report = host.report(2).await;
     }
     assert!(report.message.ends_with("exit status 125: Error: missing: image not known"), "{report:?}");
-    let taken = start(3, 1, "Container", &[("Image", text("web")), ("Options", text("--restart=always"))]);
-    host.ask_start(taken).await;
+    let reserved_option = start(3, 1, "Container", &[("Image", text("web")), ("Options", text("--restart=always"))]);
+    host.send_start(reserved_option).await;
     assert!(host.report(3).await.message.contains("Options cannot have --restart"));
     host.bring_online(container(&node, 1, "until test -e $D/end; do sleep 0.01; done; echo the disk is full; exit 4"))
         .await;
@@ -89,40 +89,40 @@ async fn the_reason_for_which_a_container_failed_is_told() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_container_that_does_not_end_is_killed_which_is_told() {
+async fn container_ignoring_sigterm_is_killed_and_reported() {
     let node = Node::new();
     let Some((_engine, mut host)) = host(&node).await else { return };
-    let mut start = container(&node, 1, STUBBORN);
+    let mut start = container(&node, 1, IGNORES_SIGTERM);
     start = crate::support::with_property(start, "TerminateDelay", Value::Dword(100));
     host.bring_online(start).await;
     let pid = node.number("pid");
-    host.ask_stop(1, 1).await;
+    host.send_stop(1, 1).await;
     let report = host.report(1).await;
     assert!(status(&report) == "offline" && report.message.contains("had not ended 100 ms"), "{report:?}");
-    host.bring_online(container(&node, 2, STUBBORN)).await;
+    host.bring_online(container(&node, 2, IGNORES_SIGTERM)).await;
     eventually("another one runs", || node.number("pid") != pid);
     let pid = node.number("pid");
-    host.ask_terminate(1, 2).await;
+    host.send_terminate(1, 2).await;
     assert_eq!(status(&host.report(1).await), "gone");
-    assert!(!runs(pid));
+    assert!(!is_running(pid));
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn the_guard_ends_a_container_when_the_host_cannot() {
+async fn guard_kills_the_container_when_the_host_cannot() {
     for frozen in [false, true] {
         let node = Node::new();
         let Some((_engine, mut host)) = host(&node).await else { return };
-        host.bring_online(container(&node, 1, STUBBORN)).await;
+        host.bring_online(container(&node, 1, IGNORES_SIGTERM)).await;
         let pid = node.number("pid");
         if frozen {
             let until = resource_host::boot_now().plus_ms(2_000);
             host.cut_lease(until).await;
             signal(host.pid(), Signal::STOP);
-            eventually("the container is gone", || !runs(pid));
+            eventually("the container is gone", || !is_running(pid));
             assert!(resource_host::boot_now() >= until, "not before the lease has ended");
         } else {
             host.kill();
-            eventually("the container is gone", || !runs(pid));
+            eventually("the container is gone", || !is_running(pid));
         }
     }
 }

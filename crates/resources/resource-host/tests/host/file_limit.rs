@@ -29,7 +29,7 @@ async fn expect_failure_with_its_cause(node: &Node, host: &mut Host) {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_host_without_room_for_the_pipes_says_so() {
+async fn host_at_its_file_limit_logs_the_cause() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     bring_silent_online(&node, &mut host).await;
@@ -39,10 +39,10 @@ async fn a_host_without_room_for_the_pipes_says_so() {
 
 /// The kernel sends no descriptors for an ordinary user who has more of them in sockets than the sender may have open (`unix(7)`).
 #[tokio::test(flavor = "current_thread")]
-async fn a_subreaper_that_may_not_send_the_pipes_is_heard_without_them() {
+async fn subreaper_sends_events_even_if_the_pipes_are_refused() {
     let node = Node::new();
     let as_ordinary_user = if geteuid().is_root() { "setpriv --bounding-set=-sys_admin,-sys_resource" } else { "" };
-    let mut host = Host::start_through(&node, as_ordinary_user).await;
+    let mut host = Host::start_wrapped(&node, as_ordinary_user).await;
     host.lease_ms(3_600_000);
     bring_silent_online(&node, &mut host).await;
     lower_limit(node.busy_subreaper());

@@ -1,7 +1,7 @@
 //! Resource types that are libraries, in C (`c/lever.c`).
 
 use crate::scripts::calls;
-use crate::support::{Host, Node, eventually, group, resource, runs, signal, start, status, text};
+use crate::support::{Host, Node, eventually, group, is_running, resource, signal, start, status, text};
 use bytes::Bytes;
 use host_proto::host::{Control, Controlled, Start, to_host};
 use rustix::process::Signal;
@@ -13,22 +13,26 @@ const NEVER: u32 = 0xFFFF_FFFF;
 
 /// Compiles the library, with a table of this version.
 fn compiled(node: &Node, version: u32) -> String {
-    let (crate_folder, library) = (Path::new(env!("CARGO_MANIFEST_DIR")), node.file(&format!("lever-{version}.so")));
+    let (crate_dir, library) = (Path::new(env!("CARGO_MANIFEST_DIR")), node.file(&format!("lever-{version}.so")));
     if !library.exists() {
         let mut build = Command::new("gcc");
         build.args(["-std=gnu11", "-Wall", "-Wextra", "-Werror", "-shared", "-fPIC", "-pthread"]);
-        build.arg(format!("-DVERSION={version}")).arg("-I").arg(crate_folder.join("../../clusapi/include"));
-        let built = build.arg(crate_folder.join("tests/c/lever.c")).arg("-o").arg(&library).output().unwrap();
+        build.arg(format!("-DVERSION={version}")).arg("-I").arg(crate_dir.join("../../clusapi/include"));
+        let built = build.arg(crate_dir.join("tests/c/lever.c")).arg("-o").arg(&library).output().unwrap();
         assert!(built.status.success(), "{}", String::from_utf8_lossy(&built.stderr));
     }
     library.display().to_string()
 }
 
 /// A resource that is not polled. Properties: what its entry points do.
-fn lever(node: &Node, version: u32, number: u8, attempt: u64, does: &[(&str, &str)]) -> Start {
-    let folder = node.path().display().to_string();
-    let properties: Vec<_> =
-        does.iter().copied().chain([("Folder", folder.as_str())]).map(|(name, value)| (name, text(value))).collect();
+fn lever(node: &Node, version: u32, number: u8, attempt: u64, behaviour: &[(&str, &str)]) -> Start {
+    let directory = node.path().display().to_string();
+    let properties: Vec<_> = behaviour
+        .iter()
+        .copied()
+        .chain([("Folder", directory.as_str())])
+        .map(|(name, value)| (name, text(value)))
+        .collect();
     let of_type = start(number, attempt, "Lever", &properties);
     Start { implementation: compiled(node, version), looks_alive_ms: NEVER, is_alive_ms: NEVER, ..of_type }
 }
@@ -39,7 +43,7 @@ fn pids(node: &Node) -> Vec<i32> {
 }
 
 /// The report of its failure; the attempt is over when this ends.
-async fn failure(host: &mut Host, number: u8) -> (u32, String) {
+async fn expect_failure(host: &mut Host, number: u8) -> (u32, String) {
     let report = host.report(number).await;
     assert!(status(&report).starts_with("failed"), "{report:?}");
     if status(&report) == "failed" {
@@ -49,18 +53,18 @@ async fn failure(host: &mut Host, number: u8) -> (u32, String) {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_library_is_called_in_order() {
+async fn entry_points_are_called_in_order() {
     for version in 1..=4 {
         let node = Node::new();
         let mut host = Host::start(&node).await;
         host.bring_online(Start { looks_alive_ms: 20, ..lever(&node, version, 1, 1, &[]) }).await;
         let pid = pids(&node)[0];
-        assert!(runs(pid) && pid != host.pid(), "it has a process of its own");
+        assert!(is_running(pid) && pid != host.pid(), "it has a process of its own");
         let (_, line) = host.line("is opened").await;
         assert_eq!(line, format!("warning: 'resource 1' is opened by process {pid}."));
         eventually("it is polled", || calls(&node).iter().filter(|call| *call == "looks alive").count() >= 3);
         assert!(!calls(&node).contains(&"is alive".to_owned()));
-        host.ask_stop(1, 1).await;
+        host.send_stop(1, 1).await;
         assert_eq!(status(&host.report(1).await), "offline");
         let calls = calls(&node);
         assert_eq!(calls[..2], ["open", "online"]);
@@ -70,12 +74,12 @@ async fn a_library_is_called_in_order() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_worker_reports_what_becomes_of_it() {
+async fn worker_reports_progress_and_outcome() {
     for version in [1, 2] {
         let node = Node::new();
         let mut host = Host::start(&node).await;
-        let does = [("Online", "works"), ("Offline", "works")];
-        host.ask_start(Start { pending_timeout_ms: 2_000, ..lever(&node, version, 1, 1, &does) }).await;
+        let behaviour = [("Online", "works"), ("Offline", "works")];
+        host.send_start(Start { pending_timeout_ms: 2_000, ..lever(&node, version, 1, 1, &behaviour) }).await;
         // Longer than a silence may be.
         let until = resource_host::boot_now().plus_ms(3_000);
         while resource_host::boot_now() < until {
@@ -83,12 +87,12 @@ async fn a_worker_reports_what_becomes_of_it() {
         }
         fs::write(node.file("go"), "").unwrap();
         while status(&host.report(1).await) != "online" {}
-        host.ask_stop(1, 1).await;
+        host.send_stop(1, 1).await;
         while status(&host.report(1).await) != "offline" {}
         assert_eq!(calls(&node), ["open", "online", "offline", "close"]);
 
-        host.ask_start(lever(&node, version, 1, 2, &[("Online", "fails")])).await;
-        let (code, message) = failure(&mut host, 1).await;
+        host.send_start(lever(&node, version, 1, 2, &[("Online", "fails")])).await;
+        let (code, message) = expect_failure(&mut host, 1).await;
         let own = if version == 2 { ", with its own code 77" } else { "" };
         assert_eq!((code, message), (5038, format!("the library reports that it has failed{own}")));
         assert_eq!(calls(&node)[4..], ["open", "online", "terminate", "close"]);
@@ -96,18 +100,18 @@ async fn a_worker_reports_what_becomes_of_it() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn who_is_silent_is_terminated_and_so_is_a_start_that_nobody_wants_any_more() {
+async fn silent_or_stopped_start_is_terminated() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
-    host.ask_start(Start { pending_timeout_ms: 2_000, ..lever(&node, 1, 1, 1, &[("Online", "is silent")]) }).await;
-    let (code, message) = failure(&mut host, 1).await;
+    host.send_start(Start { pending_timeout_ms: 2_000, ..lever(&node, 1, 1, 1, &[("Online", "is silent")]) }).await;
+    let (code, message) = expect_failure(&mut host, 1).await;
     assert_eq!(code, 1460);
     assert!(message.contains("PendingTimeout"), "{message}");
     assert_eq!(calls(&node), ["open", "online", "terminate", "close"]);
 
-    host.ask_start(lever(&node, 1, 2, 1, &[("Online", "works")])).await;
+    host.send_start(lever(&node, 1, 2, 1, &[("Online", "works")])).await;
     assert_eq!(status(&host.report(2).await), "progress");
-    host.ask_stop(2, 1).await;
+    host.send_stop(2, 1).await;
     while status(&host.report(2).await) != "offline" {}
     let mut calls = calls(&node).split_off(4);
     // The worker may hear of it before the entry point does.
@@ -116,27 +120,27 @@ async fn who_is_silent_is_terminated_and_so_is_a_start_that_nobody_wants_any_mor
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_worker_whose_start_nobody_wants_is_told_so_before_it_is_terminated() {
+async fn stopped_start_is_cancelled_before_terminate() {
     for version in 2..=4 {
         let node = Node::new();
         let mut host = Host::start(&node).await;
-        host.ask_start(lever(&node, version, 1, 1, &[("Online", "works")])).await;
+        host.send_start(lever(&node, version, 1, 1, &[("Online", "works")])).await;
         assert_eq!(status(&host.report(1).await), "progress");
-        host.ask_stop(1, 1).await;
+        host.send_stop(1, 1).await;
         while status(&host.report(1).await) != "offline" {}
         // The worker may hear that it has to end before `Terminate` does.
         assert_eq!(calls(&node)[..3], ["open", "online", "cancel"]);
         assert!(calls(&node)[3..].contains(&"terminate".to_owned()));
         // What it has brought online, or has ended itself, is not cancelled.
         host.bring_online(lever(&node, version, 1, 2, &[])).await;
-        host.ask_terminate(1, 2).await;
+        host.send_terminate(1, 2).await;
         assert_eq!(status(&host.report(1).await), "gone");
         assert_eq!(calls(&node).iter().filter(|call| *call == "cancel").count(), 1);
     }
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn resources_of_a_type_share_a_process_within_their_group_until_it_breaks() {
+async fn resources_share_a_process_until_it_crashes() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     host.bring_online(lever(&node, 1, 1, 1, &[])).await;
@@ -144,33 +148,33 @@ async fn resources_of_a_type_share_a_process_within_their_group_until_it_breaks(
     host.bring_online(Start { separate_monitor: true, ..lever(&node, 1, 3, 1, &[]) }).await;
     let before = pids(&node);
     assert!(before[0] == before[1] && before[0] != before[2], "{before:?}");
-    let of_another_group = Bytes::copy_from_slice(&group(2).0.0);
-    host.bring_online(Start { group: of_another_group, ..lever(&node, 1, 4, 1, &[]) }).await;
+    let other_group = Bytes::copy_from_slice(&group(2).0.0);
+    host.bring_online(Start { group: other_group, ..lever(&node, 1, 4, 1, &[]) }).await;
     assert!(!before.contains(&pids(&node)[3]));
     // The process stays when one of its resources leaves.
-    host.ask_stop(2, 1).await;
+    host.send_stop(2, 1).await;
     assert_eq!(status(&host.report(2).await), "offline");
-    assert!(runs(before[0]));
+    assert!(is_running(before[0]));
     host.bring_online(lever(&node, 1, 2, 2, &[])).await;
     assert_eq!(pids(&node)[4], before[0]);
 
     signal(before[0], Signal::ABORT);
     for number in [1, 2] {
-        let (code, message) = failure(&mut host, number).await;
+        let (code, message) = expect_failure(&mut host, number).await;
         assert_eq!(code, 5038);
         assert_eq!(message, "the process in which its library runs was ended by signal 6 (SIGABRT)");
     }
-    assert!(runs(before[2]), "the other process has nothing to do with it");
+    assert!(is_running(before[2]), "the other process has nothing to do with it");
     host.bring_online(lever(&node, 1, 1, 2, &[])).await;
     host.bring_online(lever(&node, 1, 2, 3, &[])).await;
     let after = pids(&node);
-    assert!(after[5] != after[6] && runs(after[5]) && runs(after[6]), "{after:?}");
+    assert!(after[5] != after[6] && is_running(after[5]) && is_running(after[6]), "{after:?}");
     host.kill();
     node.expect_nothing_left();
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_call_that_does_not_return_costs_its_process() {
+async fn hung_call_kills_the_library_process() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let hangs = lever(&node, 1, 1, 1, &[("IsAlive", "hangs")]);
@@ -178,17 +182,17 @@ async fn a_call_that_does_not_return_costs_its_process() {
     let report = host.report(1).await;
     assert_eq!((status(&report), report.code), ("failed", 5910), "{report:?}");
     assert!(report.message.contains("DeadlockTimeout"), "{report:?}");
-    host.ask_terminate(1, 1).await;
+    host.send_terminate(1, 1).await;
     assert_eq!(status(&host.report(1).await), "gone");
     assert_eq!(calls(&node), ["open", "online", "is alive"]);
     node.expect_only_host_and_guard(host.pid());
 
-    host.ask_start(lever(&node, 1, 1, 2, &[("Online", "crashes")])).await;
-    assert!(failure(&mut host, 1).await.1.contains("signal 6 (SIGABRT)"));
+    host.send_start(lever(&node, 1, 1, 2, &[("Online", "crashes")])).await;
+    assert!(expect_failure(&mut host, 1).await.1.contains("signal 6 (SIGABRT)"));
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_bad_cheap_check_leads_to_the_thorough_one() {
+async fn failed_looks_alive_triggers_is_alive() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     host.bring_online(Start { looks_alive_ms: 20, ..lever(&node, 1, 1, 1, &[]) }).await;
@@ -197,12 +201,12 @@ async fn a_bad_cheap_check_leads_to_the_thorough_one() {
     assert_eq!((status(&report), report.code), ("failed", 5038));
     assert_eq!(report.message, "the library's IsAlive says that it has failed");
     assert!(calls(&node).ends_with(&["looks alive".to_owned(), "is alive".to_owned()]));
-    host.ask_terminate(1, 1).await;
+    host.send_terminate(1, 1).await;
     assert_eq!(status(&host.report(1).await), "gone");
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_library_locks_its_resource_and_says_that_it_has_failed() {
+async fn library_locks_its_resource_and_signals_failure() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     fs::write(node.file("busy"), "").unwrap();
@@ -211,25 +215,25 @@ async fn a_library_locks_its_resource_and_says_that_it_has_failed() {
     fs::remove_file(node.file("busy")).unwrap();
     assert_eq!(status(&host.report(1).await), "unlocked");
     fs::write(node.file("broken"), "").unwrap();
-    let told = failure(&mut host, 1).await;
-    assert_eq!(told, (5038, "the library signals a failure, with its own code 42".to_owned()));
+    let actual = expect_failure(&mut host, 1).await;
+    assert_eq!(actual, (5038, "the library signals a failure, with its own code 42".to_owned()));
 }
 
 const UNKNOWN: u32 = 0x0100_0000;
 
 /// Asks a control code of the first resource; its code and output, and how many bytes that has as a whole.
-async fn control(host: &mut Host, call: u64, code: u32, room: u32) -> (u32, Vec<u8>, u32) {
+async fn control(host: &mut Host, call: u64, code: u32, capacity: u32) -> (u32, Vec<u8>, u32) {
     let resource = Bytes::copy_from_slice(&resource(1).0.0);
-    ask(host, Control { resource, call, code, room, ..Control::default() }).await
+    send_control(host, Control { resource, call, code, room: capacity, ..Control::default() }).await
 }
 
 /// `opening`: for while it does not run.
-async fn ask(host: &mut Host, asked: Control) -> (u32, Vec<u8>, u32) {
-    let call = asked.call;
-    host.say(to_host::Message::Control(Control { input: Bytes::from_static(b"echo"), ..asked })).await;
+async fn send_control(host: &mut Host, request: Control) -> (u32, Vec<u8>, u32) {
+    let call = request.call;
+    host.send(to_host::Message::Control(Control { input: Bytes::from_static(b"echo"), ..request })).await;
     loop {
-        if let Some(place) = host.controlled.iter().position(|answer| answer.call == call) {
-            let Controlled { code, output, size, .. } = host.controlled.remove(place);
+        if let Some(index) = host.controlled.iter().position(|response| response.call == call) {
+            let Controlled { code, output, size, .. } = host.controlled.remove(index);
             return (code, output.to_vec(), size);
         }
         assert!(host.receive().await, "the host went away");
@@ -237,7 +241,7 @@ async fn ask(host: &mut Host, asked: Control) -> (u32, Vec<u8>, u32) {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn control_codes_are_answered_by_the_library_while_it_runs() {
+async fn control_codes_reach_a_running_resource() {
     for version in 1..=4 {
         let node = Node::new();
         let mut host = Host::start(&node).await;
@@ -246,19 +250,19 @@ async fn control_codes_are_answered_by_the_library_while_it_runs() {
         assert_eq!(control(&mut host, 2, UNKNOWN, 9).await, (0, b"echo".to_vec(), 4));
         assert_eq!(control(&mut host, 3, UNKNOWN, 3).await, (234, vec![], 4), "there is no room");
         assert_eq!(control(&mut host, 4, UNKNOWN + 9, 9).await, (1, vec![], 0), "it is not the library's");
-        host.ask_stop(1, 1).await;
+        host.send_stop(1, 1).await;
         assert_eq!(status(&host.report(1).await), "offline");
         assert_eq!(control(&mut host, 5, UNKNOWN, 9).await, (1, vec![], 0), "it is closed");
     }
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_library_answers_for_what_does_not_run() {
+async fn control_codes_reach_an_offline_resource() {
     for version in 1..=4 {
         let node = Node::new();
         let mut host = Host::start(&node).await;
         let resource = Bytes::copy_from_slice(&resource(1).0.0);
-        let asked = |call, attempt| Control {
+        let request = |call, attempt| Control {
             resource: resource.clone(),
             call,
             code: UNKNOWN,
@@ -266,30 +270,30 @@ async fn a_library_answers_for_what_does_not_run() {
             opening: Some(lever(&node, version, 1, attempt, &[])),
             ..Control::default()
         };
-        let answer = (0, b"echo".to_vec(), 4);
-        assert_eq!(ask(&mut host, asked(1, 0)).await, answer);
-        assert_eq!(ask(&mut host, asked(2, 0)).await, answer);
+        let response = (0, b"echo".to_vec(), 4);
+        assert_eq!(send_control(&mut host, request(1, 0)).await, response);
+        assert_eq!(send_control(&mut host, request(2, 0)).await, response);
         assert_eq!(calls(&node), ["open", "close", "open", "close"], "it was opened for each question");
         let before = pids(&node);
         assert_eq!(before[0], before[1], "one process has answered both");
         host.bring_online(lever(&node, version, 1, 1, &[])).await;
-        assert_eq!(ask(&mut host, asked(3, 1)).await, answer);
+        assert_eq!(send_control(&mut host, request(3, 1)).await, response);
         assert!(pids(&node).len() == 3 && pids(&node)[2] != before[0], "it is asked where it runs");
 
-        let refusing = Control { opening: Some(lever(&node, version, 2, 0, &[("Open", "refuses")])), ..asked(4, 0) };
-        let of_another = Bytes::copy_from_slice(&crate::support::resource(2).0.0);
-        assert_eq!(ask(&mut host, Control { resource: of_another, ..refusing }).await, (1, vec![], 0));
+        let refusing = Control { opening: Some(lever(&node, version, 2, 0, &[("Open", "refuses")])), ..request(4, 0) };
+        let other_resource = Bytes::copy_from_slice(&crate::support::resource(2).0.0);
+        assert_eq!(send_control(&mut host, Control { resource: other_resource, ..refusing }).await, (1, vec![], 0));
     }
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_library_answers_for_its_type() {
+async fn control_codes_reach_the_resource_type() {
     const OF_TYPE: u32 = 0x0200_0000;
     let node = Node::new();
     let mut host = Host::start(&node).await;
-    let nobody = Bytes::copy_from_slice(&[0; 16]);
-    let opening = Start { resource: nobody.clone(), group: nobody, ..lever(&node, 1, 1, 0, &[]) };
-    let asked = |call, code, implementation: &str| Control {
+    let zero_id = Bytes::copy_from_slice(&[0; 16]);
+    let opening = Start { resource: zero_id.clone(), group: zero_id, ..lever(&node, 1, 1, 0, &[]) };
+    let request = |call, code, implementation: &str| Control {
         call,
         code,
         room: 9,
@@ -297,14 +301,18 @@ async fn a_library_answers_for_its_type() {
         ..Control::default()
     };
     let (there, nowhere) = (opening.implementation.clone(), "/nowhere/own.so");
-    assert_eq!(ask(&mut host, asked(1, OF_TYPE, &there)).await, (0, b"echo".to_vec(), 4));
-    assert_eq!(ask(&mut host, asked(2, OF_TYPE + 9, &there)).await, (1, vec![], 0), "it is not the library's");
-    assert_eq!(ask(&mut host, asked(3, OF_TYPE, nowhere)).await, (1, vec![], 0), "there is no library");
+    assert_eq!(send_control(&mut host, request(1, OF_TYPE, &there)).await, (0, b"echo".to_vec(), 4));
+    assert_eq!(
+        send_control(&mut host, request(2, OF_TYPE + 9, &there)).await,
+        (1, vec![], 0),
+        "it is not the library's"
+    );
+    assert_eq!(send_control(&mut host, request(3, OF_TYPE, nowhere)).await, (1, vec![], 0), "there is no library");
     assert!(!node.file("calls").exists(), "no resource was opened for it");
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn what_cannot_be_used_is_refused_with_the_reason() {
+async fn unusable_library_fails_with_a_reason() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let empty = node.file("empty.c");
@@ -324,15 +332,18 @@ async fn what_cannot_be_used_is_refused_with_the_reason() {
         (&lever_path, "Other", 5080, "its startup function answered 5080 ERROR_CLUSTER_RESNAME_NOT_FOUND"),
     ];
     for (attempt, (path, type_name, code, part)) in (1..).zip(cases) {
-        host.ask_start(of(attempt, path, type_name)).await;
-        let (told, message) = failure(&mut host, 1).await;
-        assert!(told == code && message.contains(part), "{told} {message}");
+        host.send_start(of(attempt, path, type_name)).await;
+        let (actual, message) = expect_failure(&mut host, 1).await;
+        assert!(actual == code && message.contains(part), "{actual} {message}");
     }
-    host.ask_start(lever(&node, 1, 1, 9, &[("Open", "refuses")])).await;
+    host.send_start(lever(&node, 1, 1, 9, &[("Open", "refuses")])).await;
     assert_eq!(
-        failure(&mut host, 1).await,
+        expect_failure(&mut host, 1).await,
         (5017, "the library's Open failed: 5017 ERROR_RESMON_CREATE_FAILED".to_owned())
     );
-    host.ask_start(lever(&node, 1, 1, 10, &[("Online", "5")])).await;
-    assert_eq!(failure(&mut host, 1).await, (5, "the library's Online failed: 5 ERROR_ACCESS_DENIED".to_owned()));
+    host.send_start(lever(&node, 1, 1, 10, &[("Online", "5")])).await;
+    assert_eq!(
+        expect_failure(&mut host, 1).await,
+        (5, "the library's Online failed: 5 ERROR_ACCESS_DENIED".to_owned())
+    );
 }

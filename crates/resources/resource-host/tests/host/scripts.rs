@@ -1,6 +1,6 @@
 //! Generic Script.
 
-use crate::support::{Host, Node, eventually, group, groups, resource, runs, signal, start, status, text};
+use crate::support::{Host, Node, eventually, group, groups, is_running, resource, signal, start, status, text};
 use host_proto::host::Start;
 use model::Value;
 use proto::log::resource_report::Status;
@@ -24,7 +24,7 @@ pub fn calls(node: &Node) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_script_is_called_in_order() {
+async fn entry_points_are_called_in_order() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let body = "echo $QUORATE_PROPERTY_COLOUR > $D/colour; test -e $D/sick -a $1 = looks-alive && exit 1; exit 0";
@@ -36,7 +36,7 @@ async fn a_script_is_called_in_order() {
     fs::write(node.file("sick"), "").unwrap();
     eventually("the thorough check follows", || calls(&node).iter().filter(|call| *call == "is-alive").count() >= 2);
     fs::remove_file(node.file("sick")).unwrap();
-    host.ask_stop(1, 1).await;
+    host.send_stop(1, 1).await;
     assert_eq!(status(&host.report(1).await), "offline");
     let calls = calls(&node);
     assert_eq!(calls[..2], ["open", "online"]);
@@ -45,11 +45,11 @@ async fn a_script_is_called_in_order() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn the_last_line_of_standard_error_is_the_reason() {
+async fn last_stderr_line_is_the_failure_message() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let body = "test $1 = online || exit 0; echo one >&2; echo 'the disk is missing' >&2; echo >&2; exit 4";
-    host.ask_start(script(&node, 1, 1, body)).await;
+    host.send_start(script(&node, 1, 1, body)).await;
     let report = host.report(1).await;
     assert!(status(&report).starts_with("failed"), "{report:?}");
     assert_eq!(report.message, "the disk is missing");
@@ -58,13 +58,13 @@ async fn the_last_line_of_standard_error_is_the_reason() {
     }
     assert_eq!(calls(&node), ["open", "online", "terminate", "close"]);
 
-    host.ask_start(script(&node, 2, 1, "test $1 = open && exit 9; exit 0")).await;
+    host.send_start(script(&node, 2, 1, "test $1 = open && exit 9; exit 0")).await;
     let report = host.report(2).await;
     assert_eq!((status(&report), report.message.as_str()), ("failed, gone", "`open` ended with exit status 9"));
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_bad_thorough_check_fails_it_and_the_cluster_says_when_it_is_terminated() {
+async fn failed_is_alive_waits_for_the_cluster_to_terminate() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let body = "test $1 = is-alive || exit 0; echo 'does not answer' >&2; exit 1";
@@ -73,14 +73,14 @@ async fn a_bad_thorough_check_fails_it_and_the_cluster_says_when_it_is_terminate
     assert_eq!((status(&report), report.message.as_str()), ("failed", "does not answer"));
     // Others may stand on it: a disk under a database.
     assert!(calls(&node).ends_with(&["is-alive".to_owned()]));
-    host.ask_terminate(1, 1).await;
+    host.send_terminate(1, 1).await;
     assert_eq!(status(&host.report(1).await), "gone");
     assert!(calls(&node).ends_with(&["is-alive".to_owned(), "terminate".to_owned(), "close".to_owned()]));
 }
 
 /// Each change is told once, and nothing of a lock is left when the attempt is over.
 #[tokio::test(flavor = "current_thread")]
-async fn a_script_locks_its_resource_and_gives_it_free() {
+async fn script_locks_and_unlocks_its_resource() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let body = "test $1 = looks-alive || exit 0; test -e $D/busy && echo quorate:lock || echo quorate:unlock; exit 0";
@@ -93,13 +93,13 @@ async fn a_script_locks_its_resource_and_gives_it_free() {
     eventually("it is polled again", || polls() >= seen + 3);
     fs::remove_file(node.file("busy")).unwrap();
     assert_eq!(status(&host.report(1).await), "unlocked");
-    host.ask_stop(1, 1).await;
+    host.send_stop(1, 1).await;
     assert_eq!(status(&host.report(1).await), "offline");
 }
 
 /// A check costs no process but its own.
 #[tokio::test(flavor = "current_thread")]
-async fn what_has_run_one_check_runs_the_next() {
+async fn subreapers_are_reused_across_checks() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     for number in 1..=3 {
@@ -115,7 +115,7 @@ async fn what_has_run_one_check_runs_the_next() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn polling_can_be_off() {
+async fn polling_can_be_disabled() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let off = 0xFFFF_FFFF;
@@ -124,20 +124,20 @@ async fn polling_can_be_off() {
     let polled = "test $1 = looks-alive && echo x >> $D/other; exit 0";
     host.bring_online(Start { looks_alive_ms: 10, ..script(&node, 2, 1, polled) }).await;
     eventually("the other is polled", || node.text("other").lines().count() >= 5);
-    host.ask_stop(2, 1).await;
+    host.send_stop(2, 1).await;
     assert_eq!(status(&host.report(2).await), "offline");
-    host.ask_stop(1, 1).await;
+    host.send_stop(1, 1).await;
     assert_eq!(status(&host.report(1).await), "offline");
     assert_eq!(calls(&node).iter().filter(|call| *call == "is-alive").count(), 0);
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn lines_are_progress_and_keep_a_slow_online_alive() {
+async fn output_lines_count_as_progress() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let body = "test $1 = online || exit 0; for i in $(seq 30); do echo progress; sleep 0.1; done; exit 0";
-    let begun = Instant::now();
-    host.ask_start(Start { pending_timeout_ms: 2_000, ..script(&node, 1, 1, body) }).await;
+    let started_at = Instant::now();
+    host.send_start(Start { pending_timeout_ms: 2_000, ..script(&node, 1, 1, body) }).await;
     let mut checkpoints = Vec::new();
     loop {
         let report = host.report(1).await;
@@ -147,27 +147,27 @@ async fn lines_are_progress_and_keep_a_slow_online_alive() {
             other => panic!("{other:?} {}", report.message),
         }
     }
-    assert!(begun.elapsed() > Duration::from_millis(2_900), "it took longer than the timeout of silence");
+    assert!(started_at.elapsed() > Duration::from_millis(2_900), "it took longer than the timeout of silence");
     assert!(checkpoints.len() >= 3 && checkpoints.is_sorted(), "{checkpoints:?}");
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn silence_while_pending_fails_it() {
+async fn online_without_progress_times_out() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let body = "test $1 = online || exit 0; echo $$ > $D/pid; exec sleep 1000";
-    host.ask_start(Start { pending_timeout_ms: 2_000, ..script(&node, 1, 1, body) }).await;
+    host.send_start(Start { pending_timeout_ms: 2_000, ..script(&node, 1, 1, body) }).await;
     let report = host.report(1).await;
     assert_eq!(report.code, 1460, "{report:?}");
     assert!(report.message.contains("PendingTimeout"));
     if status(&report) == "failed" {
         assert_eq!(status(&host.report(1).await), "gone");
     }
-    assert!(!runs(node.number("pid")));
+    assert!(!is_running(node.number("pid")));
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_call_that_hangs_is_killed_at_the_deadlock_timeout() {
+async fn hung_call_is_killed_at_the_deadlock_timeout() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let body = "test $1 = is-alive || exit 0; sleep 1000 & echo $$ > $D/pid; wait";
@@ -177,28 +177,28 @@ async fn a_call_that_hangs_is_killed_at_the_deadlock_timeout() {
     let report = host.report(1).await;
     assert_eq!(report.code, 5910, "{report:?}");
     assert!(report.message.contains("`is-alive`") && report.message.contains("DeadlockTimeout"));
-    eventually("the call is gone", || !runs(pid));
-    host.ask_terminate(1, 1).await;
+    eventually("the call is gone", || !is_running(pid));
+    host.send_terminate(1, 1).await;
     assert_eq!(status(&host.report(1).await), "gone");
     assert!(calls(&node).ends_with(&["terminate".to_owned(), "close".to_owned()]));
     node.expect_only_host_and_guard(host.pid());
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_stop_cuts_off_a_pending_online() {
+async fn stop_interrupts_a_pending_online() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let body = "test $1 = online || exit 0; echo $$ > $D/pid; exec sleep 1000";
-    host.ask_start(script(&node, 1, 1, body)).await;
+    host.send_start(script(&node, 1, 1, body)).await;
     let pid = node.number("pid");
-    host.ask_stop(1, 1).await;
+    host.send_stop(1, 1).await;
     assert_eq!(status(&host.report(1).await), "offline");
-    assert!(!runs(pid));
+    assert!(!is_running(pid));
     assert_eq!(calls(&node), ["open", "online", "terminate", "close"]);
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn what_online_leaves_running_belongs_to_the_resource() {
+async fn daemons_started_by_online_belong_to_the_resource() {
     for without_cgroups in [false, true] {
         let node = Node::new();
         let mut host = Host::start_in(&node, without_cgroups).await;
@@ -207,15 +207,15 @@ async fn what_online_leaves_running_belongs_to_the_resource() {
         host.bring_online(Start { looks_alive_ms: 10, ..script(&node, 1, 1, body) }).await;
         let pids = [node.number("same"), node.number("own")];
         eventually("it is polled", || calls(&node).len() > 4);
-        assert_eq!(pids.map(runs), [true; 2], "it runs on after `online` has returned");
-        host.ask_stop(1, 1).await;
+        assert_eq!(pids.map(is_running), [true; 2], "it runs on after `online` has returned");
+        host.send_stop(1, 1).await;
         assert_eq!(status(&host.report(1).await), "offline");
-        assert_eq!(pids.map(runs), [false; 2]);
+        assert_eq!(pids.map(is_running), [false; 2]);
     }
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn what_a_silent_online_leaves_running_is_heard_later() {
+async fn late_output_of_a_daemon_is_logged() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
     let body = "test $1 = online || exit 0; (until test -e $D/speak; do sleep 0.01; done; echo late) & exit 0";
@@ -225,29 +225,29 @@ async fn what_a_silent_online_leaves_running_is_heard_later() {
 }
 
 /// What is elsewhere is a file here, which no signal removes. `terminate` fails as long as `stuck` is there.
-const ELSEWHERE: &str = "case $1 in online) touch $D/elsewhere-$QUORATE_RESOURCE_ID;; \
+const EXTERNAL_STATE: &str = "case $1 in online) touch $D/elsewhere-$QUORATE_RESOURCE_ID;; \
                          terminate) test ! -e $D/stuck || { echo stuck >&2; exit 1; }; rm -f $D/elsewhere-$QUORATE_RESOURCE_ID;; \
                          offline) rm -f $D/elsewhere-$QUORATE_RESOURCE_ID;; esac; exit 0";
 
-fn runs_elsewhere(node: &Node, number: u8) -> bool {
+fn has_external_state(node: &Node, number: u8) -> bool {
     node.file(&format!("elsewhere-{}", resource(number))).exists()
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn what_a_script_started_elsewhere_is_terminated_before_the_last_word() {
+async fn external_state_is_terminated_before_release() {
     for without_cgroups in [false, true] {
         let node = Node::new();
         let mut host = Host::start_in(&node, without_cgroups).await;
-        let noted = format!("test $1 = terminate && echo $QUORATE_RESOURCE >> $D/order; {ELSEWHERE}");
+        let body = format!("test $1 = terminate && echo $QUORATE_RESOURCE >> $D/order; {EXTERNAL_STATE}");
         for number in 1..=3 {
-            host.bring_online(script(&node, number, 1, &noted)).await;
+            host.bring_online(script(&node, number, 1, &body)).await;
         }
-        host.ask_stop(2, 1).await;
+        host.send_stop(2, 1).await;
         assert_eq!(status(&host.report(2).await), "offline");
-        assert!(runs_elsewhere(&node, 1) && !runs_elsewhere(&node, 2) && runs_elsewhere(&node, 3));
+        assert!(has_external_state(&node, 1) && !has_external_state(&node, 2) && has_external_state(&node, 3));
         drop(host.close());
         let (signed, from) = node.released();
-        assert!([1, 2, 3].iter().all(|number| !runs_elsewhere(&node, *number)));
+        assert!([1, 2, 3].iter().all(|number| !has_external_state(&node, *number)));
         assert_eq!(signed.released.groups, groups(&[(1, 5)]));
         assert_eq!(node.text("order"), "resource 3\nresource 1\n", "what started last ends first");
         node.peer.send_to(&signed.acknowledgement(), from).unwrap();
@@ -256,7 +256,7 @@ async fn what_a_script_started_elsewhere_is_terminated_before_the_last_word() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_guard_that_is_slow_to_kill_spares_the_calls_of_terminate() {
+async fn slow_guard_spares_terminate_calls() {
     for without_cgroups in [false, true] {
         let node = Node::new();
         let mut host = Host::start_in(&node, without_cgroups).await;
@@ -266,7 +266,7 @@ async fn a_guard_that_is_slow_to_kill_spares_the_calls_of_terminate() {
         // The guard reads this file when it begins to kill, and waits there while this end is open.
         let addresses = node.file("resource-host.addresses");
         mkfifoat(CWD, &addresses, Mode::RWXU).unwrap();
-        let holding_up = fs::File::options().read(true).write(true).open(&addresses).unwrap();
+        let blocker = fs::File::options().read(true).write(true).open(&addresses).unwrap();
         let to_guard = fs::File::open(format!("/proc/{}/fd/0", node.guard())).unwrap();
         // The host waits a second for this one, and meanwhile the lease ends.
         signal(node.busy_subreaper(), Signal::STOP);
@@ -274,7 +274,7 @@ async fn a_guard_that_is_slow_to_kill_spares_the_calls_of_terminate() {
         drop(host.close());
         eventually("it is called", || calls(&node).contains(&"terminate".to_owned()));
         fs::remove_file(&addresses).unwrap();
-        drop(holding_up);
+        drop(blocker);
         eventually("the guard listens again", || ioctl_fionread(&to_guard) == Ok(0));
         fs::write(node.file("go"), "").unwrap();
         assert_eq!(node.released().0.released.groups, groups(&[(1, 5)]));
@@ -282,57 +282,57 @@ async fn a_guard_that_is_slow_to_kill_spares_the_calls_of_terminate() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn what_could_not_be_terminated_is_not_released_and_the_next_host_ends_it_first() {
+async fn failed_terminate_blocks_release_until_the_next_host() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
-    host.bring_online(script(&node, 1, 1, ELSEWHERE)).await;
+    host.bring_online(script(&node, 1, 1, EXTERNAL_STATE)).await;
     fs::write(node.file("stuck"), "").unwrap();
     drop(host.close());
     let (signed, from) = node.released();
     assert_eq!(signed.released.groups, [(group(1), model::NOT_RELEASED)]);
-    assert!(runs_elsewhere(&node, 1));
+    assert!(has_external_state(&node, 1));
     node.peer.send_to(&signed.acknowledgement(), from).unwrap();
     node.expect_nothing_left();
 
     let mut next = Host::launch(&node);
     let hello = next.hello(&node);
-    next.say(host_proto::host::to_host::Message::Hello(hello)).await;
+    next.send(host_proto::host::to_host::Message::Hello(hello)).await;
     next.line("`terminate` of resource `resource 1` failed").await;
-    assert!(!next.ready && runs_elsewhere(&node, 1));
+    assert!(!next.ready && has_external_state(&node, 1));
     fs::remove_file(node.file("stuck")).unwrap();
     while !next.ready {
         assert!(next.receive().await);
     }
-    assert!(!runs_elsewhere(&node, 1));
+    assert!(!has_external_state(&node, 1));
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn when_host_and_guard_are_killed_the_next_host_terminates() {
+async fn next_host_terminates_after_host_and_guard_are_killed() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
-    host.bring_online(script(&node, 1, 1, ELSEWHERE)).await;
+    host.bring_online(script(&node, 1, 1, EXTERNAL_STATE)).await;
     let guard = node.guard();
     signal(host.pid(), Signal::STOP);
     signal(guard, Signal::KILL);
     host.kill();
-    resource_host::remains::end(node.dir.path()).unwrap();
-    assert!(runs_elsewhere(&node, 1));
+    resource_host::leftovers::clean_up(node.dir.path()).unwrap();
+    assert!(has_external_state(&node, 1));
     let mut next = Host::start(&node).await;
-    assert!(!runs_elsewhere(&node, 1), "it is ready when nothing is left");
-    next.bring_online(script(&node, 1, 2, ELSEWHERE)).await;
-    assert!(runs_elsewhere(&node, 1));
+    assert!(!has_external_state(&node, 1), "it is ready when nothing is left");
+    next.bring_online(script(&node, 1, 2, EXTERNAL_STATE)).await;
+    assert!(has_external_state(&node, 1));
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_resource_is_not_gone_before_its_terminate_succeeds() {
+async fn resource_is_not_gone_until_terminate_succeeds() {
     let node = Node::new();
     let mut host = Host::start(&node).await;
-    host.bring_online(script(&node, 1, 1, ELSEWHERE)).await;
+    host.bring_online(script(&node, 1, 1, EXTERNAL_STATE)).await;
     fs::write(node.file("stuck"), "").unwrap();
-    host.ask_terminate(1, 1).await;
+    host.send_terminate(1, 1).await;
     host.line("it is called again in 1 s: stuck").await;
     assert!(host.reports.is_empty(), "{:?}", host.reports);
     fs::remove_file(node.file("stuck")).unwrap();
     assert_eq!(status(&host.report(1).await), "gone");
-    assert!(!runs_elsewhere(&node, 1));
+    assert!(!has_external_state(&node, 1));
 }

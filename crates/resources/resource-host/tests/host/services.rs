@@ -1,13 +1,13 @@
 //! Services of systemd, in the control groups of a stand-in for it: nothing of them outlives its lease, and only the host starts them.
 
 use crate::support::{
-    Host, Node, cgroups_or_skip, eventually, runs, signal, start, status, text, without_health_checks,
+    Host, Node, cgroups_or_skip, eventually, is_running, signal, start, status, text, without_health_checks,
 };
 use host_proto::host::Start;
 use model::ReleaseCause;
-use resource_host::remains;
+use resource_host::leftovers;
 use rustix::process::Signal;
-use systemd::stand_in::StandIn;
+use systemd::fake::FakeSystemd;
 use systemd::{Service, Systemd};
 
 fn generic_service(attempt: u64) -> Start {
@@ -15,16 +15,16 @@ fn generic_service(attempt: u64) -> Start {
 }
 
 /// `None` after a skip.
-fn systemd_without_services() -> Option<StandIn> {
+fn systemd_without_services() -> Option<FakeSystemd> {
     lab::program_or_skip("dbus-daemon")?;
     cgroups_or_skip()?;
-    let systemd = StandIn::start();
-    assert!(systemd.has_groups());
+    let systemd = FakeSystemd::start();
+    assert!(systemd.has_cgroups());
     Some(systemd)
 }
 
 /// A systemd with one service: a process, which does not end when it is asked, and a child that hides in a session of its own.
-fn systemd(node: &Node) -> Option<StandIn> {
+fn systemd(node: &Node) -> Option<FakeSystemd> {
     let systemd = systemd_without_services()?;
     let script = node.file("web.sh");
     let lines = "trap '' TERM\nsetsid sleep 1000 &\necho $! >$D/child\necho $$ >$D/pid\nwhile :; do sleep 0.01; done\n";
@@ -38,60 +38,60 @@ fn pids(node: &Node) -> [i32; 2] {
 }
 
 /// A node on which the service is online.
-async fn online() -> Option<(Node, StandIn, Host)> {
+async fn online() -> Option<(Node, FakeSystemd, Host)> {
     let node = Node::new();
     let systemd = systemd(&node)?;
-    let mut host = Host::start_beside_systemd(&node, &systemd.address).await;
+    let mut host = Host::start_with_systemd(&node, &systemd.address).await;
     host.lease_ms(3_600_000);
     host.bring_online(generic_service(1)).await;
     Some((node, systemd, host))
 }
 
 /// The service, asked for beside the host.
-async fn web(systemd: &StandIn) -> Service {
+async fn web(systemd: &FakeSystemd) -> Service {
     Systemd::connect_to(&systemd.address).await.unwrap().service("web").await.unwrap()
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_service_runs_as_long_as_its_resource_is_online() {
+async fn service_runs_while_its_resource_is_online() {
     let node = Node::new();
     let Some(systemd) = systemd_without_services() else { return };
     systemd.define("web.service", &format!("sh -c 'echo $$ >{}; exec sleep 1000'", node.file("pid").display()));
     let web = web(&systemd).await;
     web.start().await.unwrap();
-    let beside = node.number("pid");
-    let mut host = Host::start_beside_systemd(&node, &systemd.address).await;
+    let outside_pid = node.number("pid");
+    let mut host = Host::start_with_systemd(&node, &systemd.address).await;
     host.lease_ms(3_600_000);
     host.bring_online(generic_service(1)).await;
     host.line("web.service ran beside the cluster").await;
-    eventually("another process runs", || node.number("pid") != beside);
-    assert!(!runs(beside) && runs(node.number("pid")) && web.permit().exists());
+    eventually("another process runs", || node.number("pid") != outside_pid);
+    assert!(!is_running(outside_pid) && is_running(node.number("pid")) && web.permit().exists());
     // The other node's attempt is refused, not its service stopped.
-    host.ask_start(start(2, 1, "Generic Service", &[("ServiceName", text("web.service"))])).await;
+    host.send_start(start(2, 1, "Generic Service", &[("ServiceName", text("web.service"))])).await;
     let refused = host.report(2).await;
     assert!(refused.message.contains("another resource runs web.service"), "{refused:?}");
-    host.ask_stop(1, 1).await;
+    host.send_stop(1, 1).await;
     assert_eq!(status(&host.report(1).await), "offline");
-    assert!(!runs(node.number("pid")) && !web.permit().exists());
+    assert!(!is_running(node.number("pid")) && !web.permit().exists());
     assert!(web.start().await.is_err(), "only the cluster starts it");
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_unit_that_only_stands_for_another_is_not_started() {
+async fn oneshot_unit_is_not_started() {
     let node = Node::new();
     let Some(systemd) = systemd_without_services() else { return };
     let command = format!("touch {}\nType=oneshot\nWants=web@main.service", node.file("started").display());
     systemd.define("web.service", &command);
-    let mut host = Host::start_beside_systemd(&node, &systemd.address).await;
+    let mut host = Host::start_with_systemd(&node, &systemd.address).await;
     host.lease_ms(3_600_000);
-    host.ask_start(generic_service(1)).await;
+    host.send_start(generic_service(1)).await;
     let refused = host.report(1).await;
     assert!(refused.message.contains("set ServiceName to web@main.service"), "{refused:?}");
     assert!(!node.file("started").exists());
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_death_is_noticed_at_once_and_everything_of_it_ended() {
+async fn service_death_is_detected_and_its_children_killed() {
     let Some((node, _systemd, mut host)) = online().await else { return };
     let [pid, child] = pids(&node);
     signal(pid, Signal::KILL);
@@ -100,73 +100,73 @@ async fn a_death_is_noticed_at_once_and_everything_of_it_ended() {
     if status(&report) == "failed" {
         assert_eq!(status(&host.report(1).await), "gone");
     }
-    assert!(!runs(child));
+    assert!(!is_running(child));
     host.bring_online(generic_service(2)).await;
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn what_does_not_end_when_asked_is_killed_with_its_resource() {
+async fn terminate_kills_a_service_that_ignores_sigterm() {
     let Some((node, _systemd, mut host)) = online().await else { return };
     let pids = pids(&node);
-    host.ask_terminate(1, 1).await;
+    host.send_terminate(1, 1).await;
     assert_eq!(status(&host.report(1).await), "gone");
-    assert_eq!(pids.map(runs), [false; 2]);
+    assert_eq!(pids.map(is_running), [false; 2]);
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_service_does_not_survive_the_death_of_the_host() {
+async fn service_does_not_survive_the_death_of_the_host() {
     let Some((node, systemd, mut host)) = online().await else { return };
     let pids = pids(&node);
     host.kill();
-    eventually("everything is gone", || pids.map(runs) == [false; 2]);
+    eventually("everything is gone", || pids.map(is_running) == [false; 2]);
     node.expect_nothing_left();
     assert!(web(&systemd).await.start().await.is_err(), "it cannot be started again");
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn released_is_said_when_the_service_is_gone() {
+async fn released_is_sent_after_the_service_is_gone() {
     let Some((node, _systemd, host)) = online().await else { return };
     let pids = pids(&node);
     let mut child = host.close();
     let (signed, from) = node.released();
-    assert_eq!(pids.map(runs), [false; 2], "Released is said when nothing is left");
+    assert_eq!(pids.map(is_running), [false; 2], "Released is said when nothing is left");
     assert_eq!(signed.released.cause, ReleaseCause::ServiceDied);
     node.peer.send_to(&signed.acknowledgement(), from).unwrap();
     eventually("it ends when it was heard", || child.try_wait().unwrap().is_some());
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_service_ends_with_the_lease_also_when_host_or_bus_do_nothing() {
+async fn service_dies_with_the_lease_even_if_host_or_bus_is_frozen() {
     for frozen in ["host", "bus"] {
         let node = Node::new();
         let Some(systemd) = systemd(&node) else { return };
-        let mut host = Host::start_beside_systemd(&node, &systemd.address).await;
+        let mut host = Host::start_with_systemd(&node, &systemd.address).await;
         host.lease_ms(3_600_000);
         host.bring_online(generic_service(1)).await;
         let pids = pids(&node);
         let until = host.renew_for_the_last_time().await;
         let _guard = (frozen == "bus").then(|| node.freeze_guard());
-        signal(if frozen == "host" { host.pid() } else { systemd.bus_process() }, Signal::STOP);
-        eventually("everything is gone", || pids.map(runs) == [false; 2]);
+        signal(if frozen == "host" { host.pid() } else { systemd.bus_pid() }, Signal::STOP);
+        eventually("everything is gone", || pids.map(is_running) == [false; 2]);
         assert!(resource_host::boot_now() >= until, "not before the lease has ended");
         if frozen == "bus" {
             assert_eq!(node.released().0.released.cause, ReleaseCause::LeaseEnded);
-            signal(systemd.bus_process(), Signal::CONT);
+            signal(systemd.bus_pid(), Signal::CONT);
         }
     }
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn a_later_life_ends_what_nobody_could() {
+async fn next_incarnation_kills_a_leftover_service() {
     let Some((node, systemd, mut host)) = online().await else { return };
     let (pids, guard) = (pids(&node), node.guard());
     // The host cannot replace a guard while it stands still.
     signal(host.pid(), Signal::STOP);
     signal(guard, Signal::KILL);
     host.kill();
-    eventually("host and guard are gone", || !runs(guard));
-    assert_eq!(pids.map(runs), [true; 2]);
-    remains::end(node.dir.path()).unwrap();
-    assert_eq!(pids.map(runs), [false; 2]);
+    eventually("host and guard are gone", || !is_running(guard));
+    assert_eq!(pids.map(is_running), [true; 2]);
+    leftovers::clean_up(node.dir.path()).unwrap();
+    assert_eq!(pids.map(is_running), [false; 2]);
     assert!(!web(&systemd).await.permit().exists());
 }

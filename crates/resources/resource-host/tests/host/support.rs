@@ -23,7 +23,7 @@ use tokio::net::UnixStream;
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 
 /// Far beyond what anything here takes; only a failing test waits so long.
-pub const PATIENCE: Duration = Duration::from_secs(20);
+pub const TEST_TIMEOUT: Duration = Duration::from_secs(20);
 const PROGRAM: &str = env!("CARGO_BIN_EXE_host-under-test");
 const SEED: [u8; 32] = [7; 32];
 pub const NODE: NodeId = NodeId(2);
@@ -31,7 +31,7 @@ pub const NODE: NodeId = NodeId(2);
 /// Waits for a condition.
 #[track_caller]
 pub fn eventually(what: &str, mut condition: impl FnMut() -> bool) {
-    let met = lab::wait::within(PATIENCE, || condition().then_some(()));
+    let met = lab::wait::within(TEST_TIMEOUT, || condition().then_some(()));
     assert!(met.is_some(), "gave up waiting: {what}");
 }
 
@@ -59,7 +59,7 @@ pub struct Node {
 impl Node {
     pub fn new() -> Node {
         let peer = UdpSocket::bind("127.0.0.1:0").unwrap();
-        peer.set_read_timeout(Some(PATIENCE)).unwrap();
+        peer.set_read_timeout(Some(TEST_TIMEOUT)).unwrap();
         // Unlike every other node's, so that a stray process of another test is never taken for ours.
         let incarnation =
             Incarnation(u64::from(peer.local_addr().unwrap().port()) << 32 | u64::from(std::process::id()));
@@ -99,8 +99,8 @@ impl Node {
 
     /// What carries the mark of this node.
     pub fn processes(&self) -> Vec<i32> {
-        let mark = format!("QUORATE_NODE_DIR={}", self.path().display());
-        all_pids().into_iter().filter(|pid| environment(*pid).contains(&mark)).collect()
+        let marker = format!("QUORATE_NODE_DIR={}", self.path().display());
+        all_pids().into_iter().filter(|pid| environment(*pid).contains(&marker)).collect()
     }
 
     #[track_caller]
@@ -117,9 +117,9 @@ impl Node {
     #[track_caller]
     pub fn expect_only_host_and_guard(&self, host: i32) {
         let guard = self.guard();
-        let is_free = |pid: i32| is_subreaper(pid) && children(pid).is_empty();
+        let is_idle = |pid: i32| is_subreaper(pid) && children(pid).is_empty();
         eventually("only host and guard are left", || {
-            self.processes().iter().all(|pid| [host, guard].contains(pid) || is_free(*pid))
+            self.processes().iter().all(|pid| [host, guard].contains(pid) || is_idle(*pid))
         });
     }
 
@@ -127,8 +127,8 @@ impl Node {
     pub fn subreapers(&self) -> BTreeSet<i32> {
         let named: BTreeSet<i32> = self.processes().into_iter().filter(|pid| is_subreaper(*pid)).collect();
         // What one of them has just made still looks like it, until it runs its program.
-        let is_made_by_one = |pid: &i32| parent(*pid).is_none_or(|parent| named.contains(&parent));
-        named.iter().copied().filter(|pid| !is_made_by_one(pid)).collect()
+        let is_forked_child = |pid: &i32| parent(*pid).is_none_or(|parent| named.contains(&parent));
+        named.iter().copied().filter(|pid| !is_forked_child(pid)).collect()
     }
 
     /// The subreaper of the only program that runs.
@@ -147,7 +147,7 @@ impl Node {
     /// The one guard that runs.
     #[track_caller]
     pub fn guard(&self) -> i32 {
-        let is_guard = |pid: &i32| arguments(*pid).get(1).is_some_and(|word| word == "resource-guard");
+        let is_guard = |pid: &i32| arguments(*pid).get(1).is_some_and(|argument| argument == "resource-guard");
         let mut found = Vec::new();
         eventually("a guard runs", || {
             found = self.processes().into_iter().filter(is_guard).collect();
@@ -160,7 +160,7 @@ impl Node {
 impl Drop for Node {
     /// A failed test must leave nothing behind either.
     fn drop(&mut self) {
-        let _ = resource_host::remains::end(self.dir.path());
+        let _ = resource_host::leftovers::clean_up(self.dir.path());
     }
 }
 
@@ -179,20 +179,20 @@ pub fn all_pids() -> Vec<i32> {
 }
 
 pub fn environment(pid: i32) -> Vec<String> {
-    words(&format!("/proc/{pid}/environ"))
+    read_nul_separated(&format!("/proc/{pid}/environ"))
 }
 
 pub fn arguments(pid: i32) -> Vec<String> {
-    words(&format!("/proc/{pid}/cmdline"))
+    read_nul_separated(&format!("/proc/{pid}/cmdline"))
 }
 
-fn words(path: &str) -> Vec<String> {
+fn read_nul_separated(path: &str) -> Vec<String> {
     let bytes = fs::read(path).unwrap_or_default();
-    bytes.split(|byte| *byte == 0).map(|word| String::from_utf8_lossy(word).into_owned()).collect()
+    bytes.split(|byte| *byte == 0).map(|argument| String::from_utf8_lossy(argument).into_owned()).collect()
 }
 
 fn is_subreaper(pid: i32) -> bool {
-    arguments(pid).get(1).is_some_and(|word| word == "resource-subreaper")
+    arguments(pid).get(1).is_some_and(|argument| argument == "resource-subreaper")
 }
 
 /// `None`: it has ended.
@@ -207,7 +207,7 @@ fn children(pid: i32) -> Vec<i32> {
 }
 
 /// The descriptors of this process that its children get.
-pub fn passed_on_descriptors() -> Vec<String> {
+pub fn inheritable_descriptors() -> Vec<String> {
     const CLOSE_ON_EXEC: u32 = 0o2_000_000;
     let names =
         fs::read_dir("/proc/self/fdinfo").unwrap().filter_map(|entry| entry.ok()?.file_name().into_string().ok());
@@ -221,7 +221,7 @@ pub fn passed_on_descriptors() -> Vec<String> {
 }
 
 /// Whether the process runs; one that has ended and waits to be reaped does not.
-pub fn runs(pid: i32) -> bool {
+pub fn is_running(pid: i32) -> bool {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
     stat.rsplit_once(')').is_some_and(|(_, rest)| !rest.trim_start().starts_with(['Z', 'X']))
 }
@@ -329,12 +329,12 @@ impl Host {
     }
 
     pub async fn start_without_lease(node: &Node, without_cgroups: bool) -> Host {
-        Host::launch(node).greeted(node, without_cgroups).await
+        Host::launch(node).handshake(node, without_cgroups).await
     }
 
-    async fn greeted(mut self, node: &Node, without_cgroups: bool) -> Host {
+    async fn handshake(mut self, node: &Node, without_cgroups: bool) -> Host {
         let hello = Hello { without_cgroups, ..self.hello(node) };
-        self.say(to_host::Message::Hello(hello)).await;
+        self.send(to_host::Message::Hello(hello)).await;
         while !self.ready {
             assert!(self.receive().await, "the host went away");
         }
@@ -342,20 +342,20 @@ impl Host {
     }
 
     /// One that finds systemd at this bus, and holds no lease yet.
-    pub async fn start_beside_systemd(node: &Node, bus: &str) -> Host {
-        Host::start_with(node, "DBUS_SYSTEM_BUS_ADDRESS", bus).await
+    pub async fn start_with_systemd(node: &Node, bus: &str) -> Host {
+        Host::start_with_env(node, "DBUS_SYSTEM_BUS_ADDRESS", bus).await
     }
 
     /// One with this variable, which holds no lease yet.
-    pub async fn start_with(node: &Node, name: &str, value: &str) -> Host {
-        Host::start_through(node, &format!("env {name}='{value}'")).await
+    pub async fn start_with_env(node: &Node, name: &str, value: &str) -> Host {
+        Host::start_wrapped(node, &format!("env {name}='{value}'")).await
     }
 
     /// One that this command executes, and that holds no lease yet.
-    pub async fn start_through(node: &Node, command: &str) -> Host {
+    pub async fn start_wrapped(node: &Node, command: &str) -> Host {
         let script = node.file("wrapped-host");
         lab::write_script(&script, &format!("#!/bin/sh\nexec {command} {PROGRAM} \"$@\"\n"));
-        Host::launch_program(node, &script).greeted(node, false).await
+        Host::launch_program(node, &script).handshake(node, false).await
     }
 
     /// A host to which nothing was said.
@@ -423,46 +423,46 @@ impl Host {
 
     /// Ends when the host has taken this earlier end.
     pub async fn cut_lease(&mut self, until: BootTime) {
-        self.say(to_host::Message::CutLease(CutLease { until_ns: until.0 })).await;
+        self.send(to_host::Message::CutLease(CutLease { until_ns: until.0 })).await;
         while self.cut != Some(until) {
             assert!(self.receive().await, "the host went away");
         }
     }
 
-    pub async fn say(&mut self, message: to_host::Message) {
+    pub async fn send(&mut self, message: to_host::Message) {
         write_message(&mut self.writer, &ToHost { message: Some(message) }).await.unwrap();
     }
 
-    pub async fn ask_start(&mut self, start: Start) {
-        self.say(to_host::Message::Start(start)).await;
+    pub async fn send_start(&mut self, start: Start) {
+        self.send(to_host::Message::Start(start)).await;
     }
 
-    pub async fn ask_stop(&mut self, number: u8, attempt: u64) {
+    pub async fn send_stop(&mut self, number: u8, attempt: u64) {
         let resource = Bytes::copy_from_slice(&resource(number).0.0);
-        self.say(to_host::Message::Stop(Stop { resource, attempt, all_nodes_are_members: true })).await;
+        self.send(to_host::Message::Stop(Stop { resource, attempt, all_nodes_are_members: true })).await;
     }
 
-    pub async fn ask_terminate(&mut self, number: u8, attempt: u64) {
+    pub async fn send_terminate(&mut self, number: u8, attempt: u64) {
         let resource = Bytes::copy_from_slice(&resource(number).0.0);
-        self.say(to_host::Message::Terminate(Terminate { resource, attempt, all_nodes_are_members: true })).await;
+        self.send(to_host::Message::Terminate(Terminate { resource, attempt, all_nodes_are_members: true })).await;
     }
 
-    pub async fn ask_maintain(&mut self, number: u8, attempt: u64, on: bool) {
+    pub async fn send_maintain(&mut self, number: u8, attempt: u64, on: bool) {
         let resource = Bytes::copy_from_slice(&resource(number).0.0);
-        self.say(to_host::Message::Maintain(Maintain { resource, attempt, on })).await;
+        self.send(to_host::Message::Maintain(Maintain { resource, attempt, on })).await;
     }
 
-    pub async fn ask_finish(&mut self) {
-        self.say(to_host::Message::Finish(Finish {})).await;
+    pub async fn send_finish(&mut self) {
+        self.send(to_host::Message::Finish(Finish {})).await;
     }
 
-    fn keep(&mut self, message: FromHost) {
+    fn store(&mut self, message: FromHost) {
         match message.message.expect("every message has one") {
             from_host::Message::Ready(_) => assert!(!std::mem::replace(&mut self.ready, true), "Ready is said once"),
             from_host::Message::Report(report) => self.reports.push(report),
             from_host::Message::Log(log) => self.lines.push((log.resource, log.stream, log.line)),
             from_host::Message::Finished(finished) => self.finished = Some(finished),
-            from_host::Message::Controlled(answer) => self.controlled.push(answer),
+            from_host::Message::Controlled(response) => self.controlled.push(response),
             from_host::Message::Described(described) => self.described.push(described),
             from_host::Message::LeaseCut(cut) => self.cut = Some(BootTime(cut.until_ns)),
         }
@@ -470,10 +470,10 @@ impl Host {
 
     /// Takes the next message; false at the end of the connection.
     pub async fn receive(&mut self) -> bool {
-        let next = tokio::time::timeout(PATIENCE, self.reader.next::<FromHost>());
+        let next = tokio::time::timeout(TEST_TIMEOUT, self.reader.next::<FromHost>());
         match next.await.expect("the host says something in time").expect("the host speaks the protocol") {
             Some(message) => {
-                self.keep(message);
+                self.store(message);
                 true
             }
             None => false,
@@ -482,9 +482,9 @@ impl Host {
 
     /// The next report about the resource.
     pub async fn report(&mut self, number: u8) -> ResourceReport {
-        let wanted = Bytes::copy_from_slice(&resource(number).0.0);
+        let id = Bytes::copy_from_slice(&resource(number).0.0);
         loop {
-            if let Some(found) = self.reports.iter().position(|report| report.resource == wanted) {
+            if let Some(found) = self.reports.iter().position(|report| report.resource == id) {
                 return self.reports.remove(found);
             }
             assert!(self.receive().await, "the host went away");
@@ -505,7 +505,7 @@ impl Host {
     pub async fn bring_online(&mut self, start: Start) {
         let number = start.resource[0];
         let attempt = start.attempt;
-        self.ask_start(start).await;
+        self.send_start(start).await;
         let report = self.report(number).await;
         assert_eq!(status(&report), "online", "{report:?}");
         assert_eq!((report.attempt, report.epoch, report.sequence), (attempt, 5, 1));
@@ -522,7 +522,7 @@ impl Host {
     }
 
     /// Waits until the host says Finished.
-    pub async fn last_word(&mut self) -> SignedReleased {
+    pub async fn release_message(&mut self) -> SignedReleased {
         while self.finished.is_none() {
             assert!(self.receive().await, "the host went away without a last word");
         }

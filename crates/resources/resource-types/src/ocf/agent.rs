@@ -3,13 +3,13 @@
 //!
 //! What `start` leaves running is a part of the resource and is ended with it. What it has others run, only `stop` ends.
 
+use super::exit_status::{self, describe_status};
 use super::name::AgentName;
-use super::reload::{differences, takes_at_once};
-use super::status::{self, in_words};
+use super::reload::{can_reload, differences};
 use super::variables::{ActionVariables, action_variables, agent_variables, instance_name, parameters};
-use super::{MONITOR_DEPTH, MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS, REASON, RELOAD_ACTION, RELOADABLE};
-use crate::last_words::LastWords;
-use crate::process::{Exit, Identity, LineReceiver, Process, ProcessCommand, Signal, Stream};
+use super::{EXIT_REASON_PREFIX, MONITOR_DEPTH, MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS, RELOAD_ACTION, RELOADABLE};
+use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand, Signal, Stream};
+use crate::exec::output_tail::OutputTail;
 use crate::{Call, Context, Failure, ResourceType};
 use model::{Value, Win32Code, limit};
 use std::cell::{OnceCell, RefCell};
@@ -19,11 +19,11 @@ use std::time::Duration;
 /// Where agents keep the ids of processes. The package of the agents has it made at each boot, by systemd.
 const RUN_DIRECTORY: &str = "/run/resource-agents";
 /// How long the rest of a call's process group gets to disappear once it was killed.
-const GROUP_PATIENCE: Duration = Duration::from_secs(2);
+const KILL_TIMEOUT: Duration = Duration::from_secs(2);
 
 #[derive(Default)]
 pub(crate) struct OcfAgent {
-    thorough: Thorough,
+    thorough: ThoroughCheck,
     /// Of its data, where that says which programs the agent needs.
     version: OnceCell<String>,
     /// The calls of `start` and of reloads that have left processes, if those are the whole service: the resource starts nothing elsewhere.
@@ -32,7 +32,7 @@ pub(crate) struct OcfAgent {
 
 /// What is known of the agent's thorough check since the start.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-enum Thorough {
+enum ThoroughCheck {
     #[default]
     Untried,
     Works,
@@ -54,7 +54,7 @@ enum Action {
 }
 
 impl Action {
-    fn word(self) -> &'static str {
+    fn name(self) -> &'static str {
         match self {
             Action::ValidateAll => "validate-all",
             Action::Probe | Action::Monitor(_) => "monitor",
@@ -67,7 +67,7 @@ impl Action {
 
     fn variables(self, context: &Context) -> ActionVariables {
         let start = &context.start;
-        let known = |ms: u32| limit::of_number(ms).map(|ms| Duration::from_millis(ms.into()));
+        let known = |ms: u32| limit::from_number(ms).map(|ms| Duration::from_millis(ms.into()));
         let (limit, interval, depth) = match self {
             Action::Start | Action::Stop | Action::Reload | Action::ReloadAgent => {
                 let limits = [start.pending_timeout_ms, start.deadlock_timeout_ms];
@@ -81,17 +81,17 @@ impl Action {
             Action::ValidateAll | Action::Probe => (None, None, 0),
         };
         let monitor = || Duration::from_millis(start.dword(MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS).into());
-        ActionVariables { limit: limit.unwrap_or_else(monitor), interval: interval.unwrap_or_default(), depth }
+        ActionVariables { timeout: limit.unwrap_or_else(monitor), interval: interval.unwrap_or_default(), depth }
     }
 }
 
 /// How a call ended, and what it said last.
-struct Outcome {
+struct ActionResult {
     exit: Exit,
     reason: String,
 }
 
-impl Outcome {
+impl ActionResult {
     fn status(&self) -> Option<i32> {
         match self.exit {
             Exit::Status(status) => Some(status),
@@ -99,17 +99,17 @@ impl Outcome {
         }
     }
 
-    fn is(&self, good: impl Fn(i32) -> bool) -> bool {
-        self.status().is_some_and(good)
+    fn status_matches(&self, is_success: impl Fn(i32) -> bool) -> bool {
+        self.status().is_some_and(is_success)
     }
 
     fn failure(self, action: Action) -> Failure {
-        let word = action.word();
+        let action_name = action.name();
         let exit = match self.exit {
-            Exit::Status(status) => format!("`{word}` answered {}", in_words(status)),
-            exit @ Exit::Signal(_) => format!("`{word}` {exit}"),
+            Exit::Status(status) => format!("`{action_name}` answered {}", describe_status(status)),
+            exit @ Exit::Signal(_) => format!("`{action_name}` {exit}"),
         };
-        let code = match self.is(status::is_about_settings) {
+        let code = match self.status_matches(exit_status::is_configuration_error) {
             true => Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR,
             false => Win32Code::ERROR_RESOURCE_FAILED,
         };
@@ -117,7 +117,7 @@ impl Outcome {
     }
 }
 
-fn wrong(message: String) -> Failure {
+fn configuration_error(message: String) -> Failure {
     Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message)
 }
 
@@ -126,29 +126,30 @@ fn timed_out(message: String) -> Failure {
 }
 
 impl OcfAgent {
-    async fn call(&self, context: &Context, action: Action) -> Result<Outcome, Failure> {
-        let agent = AgentName::parse(&context.start.type_name).map_err(wrong)?;
-        let directory = context.make_resource_directory().map_err(wrong)?;
-        let told = action.variables(context);
+    async fn call(&self, context: &Context, action: Action) -> Result<ActionResult, Failure> {
+        let agent = AgentName::parse(&context.start.type_name).map_err(configuration_error)?;
+        let directory = context.create_resource_directory().map_err(configuration_error)?;
+        let settings = action.variables(context);
         let instance = instance_name(&context.start.resource_name, &context.start.resource.to_string());
         let environment = [
             context.environment(),
             agent_variables(&agent, &instance),
-            parameters(context, &agent, &self.version, told.limit).await.map_err(timed_out)?,
-            action_variables(action.word(), &told),
+            parameters(context, &agent, &self.version, settings.timeout).await.map_err(timed_out)?,
+            action_variables(action.name(), &settings),
         ];
-        let (said, given) = (LastWords::default(), Rc::<RefCell<Option<String>>>::default());
+        let (tail, exit_reason) = (OutputTail::default(), Rc::<RefCell<Option<String>>>::default());
         let command = ProcessCommand {
             program: agent.path().display().to_string(),
-            arguments: vec![action.word().to_owned()],
+            arguments: vec![action.name().to_owned()],
             directory,
             environment: environment.into_iter().flatten().collect(),
-            receive_line: said.listen(remember_reason(context.log_lines(), Rc::clone(&given))),
+            receive_line: tail.record(capture_exit_reason(context.log_lines(), Rc::clone(&exit_reason))),
             identity: Identity::default(),
         };
         let (mut process, exit) = if matches!(action, Action::ValidateAll | Action::Probe | Action::Monitor(_)) {
-            let late = || timed_out(format!("`{}` did not return within {} ms", action.word(), told.limit.as_millis()));
-            context.run_process(command, told.limit).await.ok_or_else(late)??
+            let timeout_error =
+                || timed_out(format!("`{}` did not return within {} ms", action.name(), settings.timeout.as_millis()));
+            context.run_process(command, settings.timeout).await.ok_or_else(timeout_error)??
         } else {
             // The host limits these itself.
             let mut process = context.start_process(command).await?;
@@ -157,27 +158,27 @@ impl OcfAgent {
         };
         process.output_received().await;
         if exit.success() && matches!(action, Action::Start | Action::Reload | Action::ReloadAgent) {
-            match !context.start.starts_elsewhere() && process.left_behind().await > 0 {
+            match !context.start.may_outlive_host() && process.leftover_count().await > 0 {
                 true => self.service.borrow_mut().push(process),
                 false => process.keep(),
             }
         } else {
             process.signal_group(Signal::KILL);
-            process.group_ended(GROUP_PATIENCE).await;
+            process.wait_for_group(KILL_TIMEOUT).await;
         }
-        let reason = given.take().unwrap_or_else(|| said.errors().trim_start().to_owned());
-        Ok(Outcome { exit, reason })
+        let reason = exit_reason.take().unwrap_or_else(|| tail.stderr().trim_start().to_owned());
+        Ok(ActionResult { exit, reason })
     }
 
-    async fn expect(&self, context: &Context, action: Action, good: impl Fn(i32) -> bool) -> Result<(), Failure> {
+    async fn expect(&self, context: &Context, action: Action, is_success: impl Fn(i32) -> bool) -> Result<(), Failure> {
         let outcome = self.call(context, action).await?;
-        if outcome.is(good) { Ok(()) } else { Err(outcome.failure(action)) }
+        if outcome.status_matches(is_success) { Ok(()) } else { Err(outcome.failure(action)) }
     }
 
     /// Only told: some agents refuse here what they start with, as `nginx` its own default for the page of its status. `start` has the last word.
     async fn validate(&self, context: &Context) -> Result<(), Failure> {
         let outcome = self.call(context, Action::ValidateAll).await?;
-        if !outcome.is(|status| matches!(status, status::SUCCESS | status::UNIMPLEMENTED)) {
+        if !outcome.status_matches(|status| matches!(status, exit_status::SUCCESS | exit_status::UNIMPLEMENTED)) {
             context.log(Stream::Host, &outcome.failure(Action::ValidateAll).message);
         }
         Ok(())
@@ -187,27 +188,32 @@ impl OcfAgent {
     async fn start(&self, context: &Context) -> Result<(), Failure> {
         // An error means that it is there, or that the agent can do without.
         let _ = std::fs::create_dir(RUN_DIRECTORY);
-        if self.call(context, Action::Probe).await?.is(status::runs) {
+        if self.call(context, Action::Probe).await?.status_matches(exit_status::is_running) {
             context.log(Stream::Host, "it runs already, started outside the cluster: it is stopped first");
             self.stop(context).await?;
         }
-        self.expect(context, Action::Start, |status| status == status::SUCCESS).await
+        self.expect(context, Action::Start, |status| status == exit_status::SUCCESS).await
     }
 
     async fn stop(&self, context: &Context) -> Result<(), Failure> {
-        self.expect(context, Action::Stop, |status| matches!(status, status::SUCCESS | status::NOT_RUNNING)).await
+        self.expect(context, Action::Stop, |status| matches!(status, exit_status::SUCCESS | exit_status::NOT_RUNNING))
+            .await
     }
 
     async fn check(&self, context: &Context) -> Result<(), Failure> {
         let outcome = self.call(context, Action::Monitor(0)).await?;
-        if outcome.status() == Some(status::DEGRADED) {
-            context.log(Stream::Host, &format!("`monitor` answered {}", in_words(status::DEGRADED)));
+        if outcome.status() == Some(exit_status::DEGRADED) {
+            context.log(Stream::Host, &format!("`monitor` answered {}", describe_status(exit_status::DEGRADED)));
         }
-        if outcome.is(status::runs) { self.check_is_own() } else { Err(outcome.failure(Action::Monitor(0))) }
+        if outcome.status_matches(exit_status::is_running) {
+            self.check_processes_are_ours()
+        } else {
+            Err(outcome.failure(Action::Monitor(0)))
+        }
     }
 
     /// A service that somebody has restarted by hand is none of the host's processes, and would outlive the lease.
-    fn check_is_own(&self) -> Result<(), Failure> {
+    fn check_processes_are_ours(&self) -> Result<(), Failure> {
         let calls = self.service.borrow();
         if !calls.is_empty() && calls.iter().all(|call| call.is_gone()) {
             let message = "the processes that the cluster started have ended, and what runs now was started outside it";
@@ -219,23 +225,23 @@ impl OcfAgent {
     /// Agents recommend checks that need more than the service, as `nginx` a page of its status. So one counts only after it was good once.
     async fn check_thoroughly(&mut self, context: &Context) -> Result<(), Failure> {
         let depth = context.start.dword(MONITOR_DEPTH, 0);
-        if depth == 0 || self.thorough == Thorough::Unusable {
+        if depth == 0 || self.thorough == ThoroughCheck::Unusable {
             return self.check(context).await;
         }
         let action = Action::Monitor(depth);
         let failure = match self.call(context, action).await {
-            Ok(outcome) if outcome.is(status::runs) => {
-                self.thorough = Thorough::Works;
-                return self.check_is_own();
+            Ok(outcome) if outcome.status_matches(exit_status::is_running) => {
+                self.thorough = ThoroughCheck::Works;
+                return self.check_processes_are_ours();
             }
             Ok(outcome) => outcome.failure(action),
             Err(failure) => failure,
         };
-        if self.thorough == Thorough::Works {
+        if self.thorough == ThoroughCheck::Works {
             return Err(failure);
         }
         self.check(context).await?;
-        self.thorough = Thorough::Unusable;
+        self.thorough = ThoroughCheck::Unusable;
         let why = failure.message;
         let message =
             format!("the check at depth {depth} was never good, so the one at depth 0 stands in for it: {why}");
@@ -245,12 +251,12 @@ impl OcfAgent {
 }
 
 /// Passes lines on, and keeps what the agent gives as its reason. One that gives none is taken by its last words.
-fn remember_reason(next: LineReceiver, given: Rc<RefCell<Option<String>>>) -> LineReceiver {
+fn capture_exit_reason(next: LineReceiver, exit_reason: Rc<RefCell<Option<String>>>) -> LineReceiver {
     Rc::new(move |stream, line| {
         if stream == Stream::Stderr
-            && let Some(reason) = line.trim().strip_prefix(REASON)
+            && let Some(reason) = line.trim().strip_prefix(EXIT_REASON_PREFIX)
         {
-            given.replace(Some(reason.trim().to_owned()));
+            exit_reason.replace(Some(reason.trim().to_owned()));
         }
         next(stream, line);
     })
@@ -281,17 +287,17 @@ impl ResourceType for OcfAgent {
         Box::pin(self.check_thoroughly(context))
     }
 
-    fn takes(&self, context: &Context, properties: &[(String, Value)]) -> bool {
+    fn can_reconfigure(&self, context: &Context, properties: &[(String, Value)]) -> bool {
         let start = &context.start;
-        takes_at_once(start.property(RELOADABLE), differences(&start.properties, properties))
+        can_reload(start.property(RELOADABLE), differences(&start.properties, properties))
     }
 
-    fn change<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+    fn reconfigure<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         let action = match context.start.text(RELOAD_ACTION) {
             "reload-agent" => Action::ReloadAgent,
             _ => Action::Reload,
         };
-        Box::pin(self.expect(context, action, |status| status == status::SUCCESS))
+        Box::pin(self.expect(context, action, |status| status == exit_status::SUCCESS))
     }
 
     fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()> {

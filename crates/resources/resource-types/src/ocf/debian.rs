@@ -10,8 +10,8 @@ const PG_DATA: &str = "/var/lib/pgsql/data";
 
 /// The file that says which programs the agent needs, if it has to be told. Debian has the programs of each version of PostgreSQL in a folder of its
 /// own, and a database says of which version it is.
-pub fn version_file(agent: &AgentName, set: &[(String, String)]) -> Option<PathBuf> {
-    let find = |name: &str| set.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str());
+pub fn version_file(agent: &AgentName, parameters: &[(String, String)]) -> Option<PathBuf> {
+    let find = |name: &str| parameters.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str());
     let is_needed = agent.provider == "heartbeat" && agent.name == "pgsql" && find("pgctl").is_none();
     (is_needed && !Path::new(PG_CTL).exists()).then(|| Path::new(find("pgdata").unwrap_or(PG_DATA)).join("PG_VERSION"))
 }
@@ -31,9 +31,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_database_finds_the_programs_of_its_version() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let programs = folder.path();
+    fn pg_ctl_is_found_by_database_version() {
+        let directory = tempfile::tempdir().expect("a folder");
+        let programs = directory.path();
         std::fs::create_dir_all(programs.join("15/bin")).expect("a folder");
         assert_eq!(pg_ctl("15\n", programs), None);
         std::fs::write(programs.join("15/bin/pg_ctl"), "").expect("a file");

@@ -5,17 +5,17 @@
 //! resource host runs. What an agent says of itself is read by the crate `agents`.
 
 mod agent;
-mod classes;
 mod debian;
+mod exit_status;
+mod leftover_classes;
 mod name;
 mod reload;
-mod status;
 mod variables;
 
 pub use debian::version_file;
+pub use exit_status::{NOT_RUNNING, SUCCESS, describe_status, is_running};
 pub use name::AgentName;
-pub use reload::takes_at_once;
-pub use status::{NOT_RUNNING, SUCCESS, in_words, runs};
+pub use reload::can_reload;
 pub use variables::{
     ActionVariables, action_variables, agent_variables, instance_name, is_parameter, parameter_variables,
 };
@@ -42,11 +42,11 @@ pub(crate) static TYPE: BuiltInType = BuiltInType {
         )
         .unit("ms"),
     ],
-    ..BuiltInType::new("ocf", "ocf", LeftoverRule::Depends(classes::leftover), || Box::<agent::OcfAgent>::default())
+    ..BuiltInType::new("ocf", "ocf", LeftoverRule::Depends(leftover_classes::leftover), || Box::<agent::OcfAgent>::default())
 };
 
 /// How agents mark the line that says why.
-pub const REASON: &str = "ocf-exit-reason:";
+pub const EXIT_REASON_PREFIX: &str = "ocf-exit-reason:";
 
 /// Private properties of the type that are the cluster's own, and no parameters of the agent.
 pub const MONITOR_DEPTH: &str = "MonitorDepth";

@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 const PREFIX: &str = "ocf:";
-const PART_BYTES: usize = 64;
+const PART_BYTES_MAX: usize = 64;
 /// Where agents are, unless OCF_ROOT says otherwise.
 const ROOT: &str = "/usr/lib/ocf";
 
@@ -17,19 +17,19 @@ pub struct AgentName {
 
 impl AgentName {
     /// Whether a resource type is an agent's.
-    pub fn is_one(type_name: &str) -> bool {
+    pub fn is_agent_type(type_name: &str) -> bool {
         type_name.starts_with(PREFIX)
     }
 
     /// An error says what is wrong with the name.
     pub fn parse(type_name: &str) -> Result<AgentName, String> {
-        let wrong = |why: &str| Err(format!("{type_name:?} names no agent: {why}"));
-        let Some(rest) = type_name.strip_prefix(PREFIX) else { return wrong("it does not begin with ocf:") };
+        let invalid = |why: &str| Err(format!("{type_name:?} names no agent: {why}"));
+        let Some(rest) = type_name.strip_prefix(PREFIX) else { return invalid("it does not begin with ocf:") };
         let Some((provider, name)) = rest.split_once(':') else {
-            return wrong("it has to be ocf:PROVIDER:NAME, as ocf:heartbeat:pgsql");
+            return invalid("it has to be ocf:PROVIDER:NAME, as ocf:heartbeat:pgsql");
         };
-        if ![provider, name].into_iter().all(is_part) {
-            return wrong("its parts have letters, digits, `.`, `_` and `-`, and begin with a letter or a digit");
+        if ![provider, name].into_iter().all(is_valid_part) {
+            return invalid("its parts have letters, digits, `.`, `_` and `-`, and begin with a letter or a digit");
         }
         Ok(AgentName { provider: provider.to_owned(), name: name.to_owned() })
     }
@@ -41,12 +41,12 @@ impl AgentName {
     }
 
     /// The folder with a folder for each provider.
-    pub fn providers() -> PathBuf {
+    pub fn providers_directory() -> PathBuf {
         AgentName::root().join("resource.d")
     }
 
     pub fn path(&self) -> PathBuf {
-        AgentName::providers().join(&self.provider).join(&self.name)
+        AgentName::providers_directory().join(&self.provider).join(&self.name)
     }
 }
 
@@ -56,9 +56,9 @@ impl fmt::Display for AgentName {
     }
 }
 
-fn is_part(part: &str) -> bool {
+fn is_valid_part(part: &str) -> bool {
     let allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
-    part.len() <= PART_BYTES && part.starts_with(|c: char| c.is_ascii_alphanumeric()) && part.chars().all(allowed)
+    part.len() <= PART_BYTES_MAX && part.starts_with(|c: char| c.is_ascii_alphanumeric()) && part.chars().all(allowed)
 }
 
 #[cfg(test)]
@@ -66,11 +66,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_leads_to_a_file_of_an_agent_and_nowhere_else() {
+    fn agent_name_cannot_escape_agent_directory() {
         let agent = AgentName::parse("ocf:heartbeat:Pure-FTPd").expect("it is one");
         assert!(agent.path().ends_with("resource.d/heartbeat/Pure-FTPd"));
         assert_eq!(agent.to_string(), "ocf:heartbeat:Pure-FTPd");
-        let long = format!("ocf:heartbeat:{}", "x".repeat(PART_BYTES + 1));
+        let long = format!("ocf:heartbeat:{}", "x".repeat(PART_BYTES_MAX + 1));
         let bad = [
             "pgsql",
             "ocf:pgsql",
@@ -84,6 +84,6 @@ mod tests {
         for name in bad.into_iter().chain([long.as_str()]) {
             assert!(AgentName::parse(name).is_err(), "{name}");
         }
-        assert!(AgentName::is_one("ocf:x") && !AgentName::is_one("Generic Script"));
+        assert!(AgentName::is_agent_type("ocf:x") && !AgentName::is_agent_type("Generic Script"));
     }
 }

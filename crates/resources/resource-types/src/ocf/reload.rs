@@ -3,7 +3,7 @@
 use model::{Value, fold};
 
 /// `reloadable`: the value of the property [`super::RELOADABLE`].
-pub fn takes_at_once<'a>(reloadable: Option<&Value>, changed: impl IntoIterator<Item = &'a str>) -> bool {
+pub fn can_reload<'a>(reloadable: Option<&Value>, changed: impl IntoIterator<Item = &'a str>) -> bool {
     let Some(Value::MultiSz(names)) = reloadable else { return false };
     changed.into_iter().all(|changed| names.iter().any(|name| fold::equals(name, changed)))
 }
@@ -11,9 +11,9 @@ pub fn takes_at_once<'a>(reloadable: Option<&Value>, changed: impl IntoIterator<
 /// The names under which two lists of properties differ.
 pub(super) fn differences<'a>(old: &'a [(String, Value)], new: &'a [(String, Value)]) -> impl Iterator<Item = &'a str> {
     let lacks = |list: &[(String, Value)], property: &(String, Value)| !list.contains(property);
-    let gone = old.iter().filter(move |property| lacks(new, property));
-    let came = new.iter().filter(move |property| lacks(old, property));
-    gone.chain(came).map(|(name, _)| name.as_str())
+    let removed = old.iter().filter(move |property| lacks(new, property));
+    let added = new.iter().filter(move |property| lacks(old, property));
+    removed.chain(added).map(|(name, _)| name.as_str())
 }
 
 #[cfg(test)]
@@ -21,14 +21,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_the_agent_names_is_taken_at_once() {
+    fn only_reloadable_parameters_change_without_restart() {
         let list = |pairs: &[(&str, &str)]| {
             pairs.iter().map(|(name, value)| ((*name).to_owned(), Value::Sz((*value).into()))).collect::<Vec<_>>()
         };
         let (old, new) = (list(&[("a", "1"), ("b", "1")]), list(&[("a", "2"), ("b", "1"), ("c", "1")]));
         assert_eq!(differences(&old, &new).collect::<Vec<_>>(), ["a", "a", "c"]);
         let reloadable = Value::MultiSz(vec!["A".into(), "c".into()]);
-        assert!(takes_at_once(Some(&reloadable), differences(&old, &new)));
-        assert!(!takes_at_once(Some(&reloadable), ["a", "b"]) && !takes_at_once(None, ["a"]));
+        assert!(can_reload(Some(&reloadable), differences(&old, &new)));
+        assert!(!can_reload(Some(&reloadable), ["a", "b"]) && !can_reload(None, ["a"]));
     }
 }

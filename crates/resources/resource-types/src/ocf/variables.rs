@@ -3,15 +3,15 @@
 use super::debian::{parameter_for, version_file};
 use super::name::AgentName;
 use crate::context::Context;
-use crate::environment::text;
-use crate::user_path::{Trouble, UserPath};
+use crate::context::environment::text;
+use crate::exec::user_path::{PathError, UserPath};
 use model::fold;
 use std::cell::OnceCell;
 use std::time::Duration;
 
 /// What an agent is told of one call.
 pub struct ActionVariables {
-    pub limit: Duration,
+    pub timeout: Duration,
     /// Zero for a call that is not repeated: so agents know the first look at a service.
     pub interval: Duration,
     /// Of `monitor`.
@@ -34,12 +34,12 @@ pub fn agent_variables(agent: &AgentName, instance: &str) -> Vec<(String, String
     own.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
 }
 
-pub fn action_variables(action: &str, told: &ActionVariables) -> Vec<(String, String)> {
+pub fn action_variables(action: &str, settings: &ActionVariables) -> Vec<(String, String)> {
     let own = [
         ("OCF_RESKEY_CRM_meta_name", action.to_owned()),
-        ("OCF_RESKEY_CRM_meta_timeout", told.limit.as_millis().to_string()),
-        ("OCF_RESKEY_CRM_meta_interval", told.interval.as_millis().to_string()),
-        ("OCF_CHECK_LEVEL", told.depth.to_string()),
+        ("OCF_RESKEY_CRM_meta_timeout", settings.timeout.as_millis().to_string()),
+        ("OCF_RESKEY_CRM_meta_interval", settings.interval.as_millis().to_string()),
+        ("OCF_CHECK_LEVEL", settings.depth.to_string()),
     ];
     own.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
 }
@@ -49,17 +49,17 @@ pub(super) async fn parameters(
     context: &Context,
     agent: &AgentName,
     version: &OnceCell<String>,
-    limit: Duration,
+    timeout: Duration,
 ) -> Result<Vec<(String, String)>, String> {
-    let of_agent = context.start.properties.iter().filter(|(name, _)| is_parameter(name));
-    let set = of_agent.map(|(name, value)| (name.clone(), text(value))).filter(|(_, value)| !value.contains('\0'));
+    let properties = context.start.properties.iter().filter(|(name, _)| is_parameter(name));
+    let set = properties.map(|(name, value)| (name.clone(), text(value))).filter(|(_, value)| !value.contains('\0'));
     let set: Vec<(String, String)> = set.collect();
     if let Some(file) = version_file(agent, &set).filter(|_| version.get().is_none()) {
-        match UserPath::new(context, file, limit).run("cat", &[]).await {
+        match UserPath::new(context, file, timeout).run("cat", &[]).await {
             Ok(read) => drop(version.set(read)),
             // The agent says what is missing.
-            Err(Trouble::Refused(_)) => {}
-            Err(Trouble::Hangs(why)) => return Err(why),
+            Err(PathError::Failed(_)) => {}
+            Err(PathError::TimedOut(why)) => return Err(why),
         }
     }
     Ok(parameter_variables(set, version.get().map(String::as_str)))
@@ -73,9 +73,9 @@ pub fn parameter_variables(mut set: Vec<(String, String)>, version: Option<&str>
 
 /// Whether a private property may be a parameter: a name that a shell can use, and none of the cluster's own.
 pub fn is_parameter(name: &str) -> bool {
-    let begins = name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
-    let is_word = begins && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
-    is_word && !super::TYPE.optional.iter().any(|own| fold::equals(own.name, name))
+    let has_valid_start = name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
+    let is_identifier = has_valid_start && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+    is_identifier && !super::TYPE.optional.iter().any(|own| fold::equals(own.name, name))
 }
 
 /// Agents make names of files and patterns of this, so it has only letters, digits, `.`, `_` and `-`; `id` keeps names apart that differ in the
@@ -85,8 +85,8 @@ pub fn instance_name(resource: &str, id: &str) -> String {
     if resource.chars().all(plain) && !resource.starts_with(['.', '-']) {
         return resource.to_owned();
     }
-    let shown: String = resource.chars().map(|c| if plain(c) { c } else { '_' }).collect();
-    format!("{}-{id}", shown.trim_start_matches(['.', '-']))
+    let sanitized: String = resource.chars().map(|c| if plain(c) { c } else { '_' }).collect();
+    format!("{}-{id}", sanitized.trim_start_matches(['.', '-']))
 }
 
 #[cfg(test)]
@@ -94,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_clusters_own_properties_are_no_parameters() {
+    fn cluster_properties_are_not_parameters() {
         assert!(is_parameter("pgdata") && is_parameter("START_WAITTIME") && is_parameter("_x1"));
         for name in ["MonitorDepth", "monitortimeout", "TerminateTimeout", "my name", "a=b", "1x", ""] {
             assert!(!is_parameter(name), "{name}");
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn the_name_of_an_instance_is_good_for_a_file() {
+    fn instance_name_is_a_safe_file_name() {
         assert_eq!(instance_name("db-1", "x"), "db-1");
         assert_eq!(instance_name("my db", "7"), "my_db-7");
         assert_eq!(instance_name("../db", "7"), "_db-7");

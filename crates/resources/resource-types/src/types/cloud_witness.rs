@@ -4,7 +4,7 @@
 use crate::Context;
 use crate::built_in::{BuiltInType, CAN_BE_QUORUM};
 use crate::leftover::{Leftover, LeftoverRule};
-use crate::standing::Standing;
+use crate::placeholder::Placeholder;
 use model::property::row::text;
 
 pub const CLOUD_WITNESS: &str = "Cloud Witness";
@@ -22,7 +22,7 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     level: 2,
     characteristics: CAN_BE_QUORUM,
     ..BuiltInType::new(CLOUD_WITNESS, "cloud-witness", LeftoverRule::Always(Leftover::Nothing), || {
-        Box::new(Standing(check))
+        Box::new(Placeholder(check))
     })
 };
 

@@ -5,13 +5,14 @@
 //! kills, and its guard: one for each life of a node, which no other container ever gets. The engine starts it once and never again.
 
 use crate::built_in::BuiltInType;
-use crate::command_line::split_command_line;
-use crate::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
-use crate::last_words::LastWords;
+use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand};
+use crate::context::system_service::HeldCgroup;
+use crate::exec::command_line::split_command_line;
+use crate::exec::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
+use crate::exec::output_tail::OutputTail;
+use crate::exec::short_command;
 use crate::leftover::{Leftover, LeftoverRule};
-use crate::process::{Exit, Identity, LineReceiver, Process, ProcessCommand};
-use crate::system_service::HeldGroup;
-use crate::{Call, Context, Failure, ResourceType, short_command};
+use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
 use model::property::Range;
 use model::property::row::{dword, text};
@@ -40,13 +41,13 @@ const TERMINATE_DELAY: &str = "TerminateDelay";
 /// In the order in which they are looked for.
 const ENGINES: [&str; 2] = ["podman", "docker"];
 /// Options that would take the container out of the cluster's hands, or that are given already.
-const OWN_OPTIONS: &[&str] =
+const RESERVED_OPTIONS: &[&str] =
     &["--cgroup-parent", "--cgroups", "--cidfile", "--detach", "--name", "--replace", "--restart", "--rm"];
 /// What a command of the engine may take that changes little.
-const COMMAND_LIMIT: Duration = Duration::from_secs(60);
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(60);
 /// Between two looks whether it runs.
-const LOOK_MIN: Duration = Duration::from_millis(20);
-const LOOK_MAX: Duration = Duration::from_secs(1);
+const POLL_BACKOFF_MIN: Duration = Duration::from_millis(20);
+const POLL_BACKOFF_MAX: Duration = Duration::from_secs(1);
 /// As the engines tell that SIGKILL has ended it.
 const KILLED: Exit = Exit::Status(128 + 9);
 
@@ -55,13 +56,13 @@ struct Container {
     engine: String,
     name: String,
     /// What `run` is told after the options that are always the same.
-    words: Vec<String>,
+    run_args: Vec<String>,
     health: Health,
     /// `podman run`, which ends with the container.
     process: Option<Box<dyn Process>>,
-    last_words: LastWords,
+    output_tail: OutputTail,
     /// The engine may still know of it.
-    is_left: bool,
+    needs_removal: bool,
 }
 
 impl Container {
@@ -78,7 +79,7 @@ impl Container {
         }
         self.engine = find_engine(start.text("Engine").trim())?;
         self.name = format!("quorate-{}", start.resource);
-        self.words = options.into_iter().chain([image.to_owned()]).chain(command).collect();
+        self.run_args = options.into_iter().chain([image.to_owned()]).chain(command).collect();
         self.health = Health::read(start)?;
         Ok(())
     }
@@ -87,12 +88,12 @@ impl Container {
         self.engine == ENGINES[0]
     }
 
-    fn command(&self, context: &Context, words: &[&str], receive_line: LineReceiver) -> ProcessCommand {
+    fn command(&self, context: &Context, args: &[&str], receive_line: LineReceiver) -> ProcessCommand {
         // podman is told where the control group is, whatever else its configuration says.
         let all = if self.is_podman() { &["--cgroup-manager=cgroupfs"][..] } else { &[] };
         ProcessCommand {
             program: self.engine.clone(),
-            arguments: all.iter().chain(words).map(|word| (*word).to_owned()).collect(),
+            arguments: all.iter().chain(args).map(|arg| (*arg).to_owned()).collect(),
             directory: "/".into(),
             environment: context.environment(),
             receive_line,
@@ -100,18 +101,18 @@ impl Container {
         }
     }
 
-    async fn ask_engine(&self, context: &Context, words: &[&str], limit: Duration) -> Result<String, String> {
-        short_command::run(context, self.command(context, words, Rc::new(|_, _| {})), limit).await
+    async fn run_engine(&self, context: &Context, args: &[&str], limit: Duration) -> Result<String, String> {
+        short_command::run(context, self.command(context, args, Rc::new(|_, _| {})), limit).await
     }
 
     /// The control group as the engine is told it, and as the system names it.
-    async fn group(&self, context: &Context) -> Result<(String, String), Failure> {
+    async fn parent_cgroup(&self, context: &Context) -> Result<(String, String), Failure> {
         let resource = context.start.resource.to_string().replace('-', "");
         let name = format!("quorate_{}_{resource}", context.node.incarnation);
         if self.is_podman() {
             return Ok((format!("/{name}"), format!("/{name}")));
         }
-        let driver = self.ask_engine(context, &["info", "--format", "{{.CgroupDriver}}"], COMMAND_LIMIT).await;
+        let driver = self.run_engine(context, &["info", "--format", "{{.CgroupDriver}}"], COMMAND_TIMEOUT).await;
         match driver.map_err(failed)?.as_str() {
             "systemd" => Ok((format!("{name}.slice"), format!("/{name}.slice"))),
             _ => Ok((format!("/{name}"), format!("/{name}"))),
@@ -119,59 +120,59 @@ impl Container {
     }
 
     async fn run(&mut self, context: &Context) -> Result<(), Failure> {
-        let (parent, group) = self.group(context).await?;
-        let group = context.services().hold_group(&group)?;
+        let (parent, group) = self.parent_cgroup(context).await?;
+        let group = context.services().hold_cgroup(&group)?;
         // What an earlier life has left has its name; mostly there is nothing.
-        let _ = self.ask_engine(context, &["rm", "--force", &self.name], COMMAND_LIMIT).await;
+        let _ = self.run_engine(context, &["rm", "--force", &self.name], COMMAND_TIMEOUT).await;
         // An image that has to be fetched first takes its time, and the engine says what it does.
-        let comes_up = Rc::new(Cell::new(true));
-        self.last_words = LastWords::default();
-        let lines = self.last_words.listen(context.log_lines_as_it_comes_up(Rc::clone(&comes_up)));
+        let is_starting = Rc::new(Cell::new(true));
+        self.output_tail = OutputTail::default();
+        let lines = self.output_tail.record(context.log_lines_during_startup(Rc::clone(&is_starting)));
         let variables = context.environment();
         let variables =
             variables.iter().map(|(name, _)| name.as_str()).filter(|name| !name.starts_with("QUORATE_PROPERTY_"));
         let parent = format!("--cgroup-parent={parent}");
-        let mut words = vec!["run", "--rm", "--restart=no", "--name", &self.name, &parent];
-        words.extend(variables.flat_map(|name| ["--env", name]));
-        words.extend(self.words.iter().map(String::as_str));
-        let mut process = context.start_process(self.command(context, &words, lines)).await?;
-        self.is_left = true;
-        self.wait_until_it_runs(context, process.as_mut(), group.as_ref()).await?;
+        let mut args = vec!["run", "--rm", "--restart=no", "--name", &self.name, &parent];
+        args.extend(variables.flat_map(|name| ["--env", name]));
+        args.extend(self.run_args.iter().map(String::as_str));
+        let mut process = context.start_process(self.command(context, &args, lines)).await?;
+        self.needs_removal = true;
+        self.wait_until_running(context, process.as_mut(), group.as_ref()).await?;
         let check = async |line: &str, limit| self.run_check(context, line, limit).await;
         let up = self.health.wait_until_up(context, process.as_mut(), check).await;
-        comes_up.set(false);
+        is_starting.set(false);
         if let Err(exit) = up {
-            return Err(ended(process.as_mut(), exit, &self.last_words).await);
+            return Err(exit_failure(process.as_mut(), exit, &self.output_tail).await);
         }
-        context.describe(&format!("{} of {}", self.name, self.engine));
+        context.set_status(&format!("{} of {}", self.name, self.engine));
         self.process = Some(process);
         Ok(())
     }
 
-    async fn wait_until_it_runs(
+    async fn wait_until_running(
         &self,
         context: &Context,
         process: &mut dyn Process,
-        group: &dyn HeldGroup,
+        group: &dyn HeldCgroup,
     ) -> Result<(), Failure> {
-        let mut pause = LOOK_MIN;
+        let mut pause = POLL_BACKOFF_MIN;
         let running = ["inspect", "--type", "container", "--format", "{{.State.Running}}", &self.name];
         loop {
             if let Some(exit) = process.exited_within(pause).await {
-                return Err(ended(process, exit, &self.last_words).await);
+                return Err(exit_failure(process, exit, &self.output_tail).await);
             }
             // The group is cheap to look at; only the engine knows whether all is ready, or runs elsewhere.
-            let may_run = group.is_populated() || pause == LOOK_MAX;
-            if may_run && self.ask_engine(context, &running, COMMAND_LIMIT).await.as_deref() == Ok("true") {
+            let may_run = group.is_populated() || pause == POLL_BACKOFF_MAX;
+            if may_run && self.run_engine(context, &running, COMMAND_TIMEOUT).await.as_deref() == Ok("true") {
                 break;
             }
-            pause = (pause * 2).min(LOOK_MAX);
+            pause = (pause * 2).min(POLL_BACKOFF_MAX);
         }
         if group.is_populated() {
-            group.is_complete();
+            group.mark_complete();
             return Ok(());
         }
-        let _ = self.ask_engine(context, &["rm", "--force", &self.name], COMMAND_LIMIT).await;
+        let _ = self.run_engine(context, &["rm", "--force", &self.name], COMMAND_TIMEOUT).await;
         let message = format!(
             "{} runs it where the cluster cannot kill it when the node has to let go: it needs control groups of version 2",
             self.engine
@@ -181,10 +182,10 @@ impl Container {
 
     /// A command of a health check runs in the container.
     async fn run_check(&self, context: &Context, line: &str, limit: Duration) -> Result<(), String> {
-        let words = split_command_line(line).map_err(|error| error.to_string())?;
+        let args = split_command_line(line).map_err(|error| error.to_string())?;
         let mut all = vec!["exec", &self.name];
-        all.extend(words.iter().map(String::as_str));
-        self.ask_engine(context, &all, limit).await.map(drop)
+        all.extend(args.iter().map(String::as_str));
+        self.run_engine(context, &all, limit).await.map(drop)
     }
 
     /// The engine asks it to end, by the signal that the image names, and kills it when its time is over.
@@ -194,13 +195,15 @@ impl Container {
         let seconds = delay_ms.div_ceil(1000).to_string();
         let command = self.command(context, &["stop", "--time", &seconds, &self.name], context.log_lines());
         let mut stopping = context.start_process(command).await?;
-        let limit = Duration::from_millis(delay_ms.into()) + COMMAND_LIMIT;
-        let exit = context.wait_for_end(limit, async |patience| process.exited_within(patience).await).await;
+        let limit = Duration::from_millis(delay_ms.into()) + COMMAND_TIMEOUT;
+        let exit = context.wait_for_exit(limit, async |timeout| process.exited_within(timeout).await).await;
         let exit = exit.ok_or_else(|| failed(format!("{} did not stop it", self.engine)))?;
         if exit == KILLED {
-            context.forced(&format!("it had not ended {delay_ms} ms after it was asked to ({TERMINATE_DELAY})"));
+            context.report_forced_stop(&format!(
+                "it had not ended {delay_ms} ms after it was asked to ({TERMINATE_DELAY})"
+            ));
         }
-        self.is_left = stopping.exited_within(COMMAND_LIMIT).await != Some(Exit::Status(0));
+        self.needs_removal = stopping.exited_within(COMMAND_TIMEOUT).await != Some(Exit::Status(0));
         Ok(())
     }
 
@@ -209,11 +212,11 @@ impl Container {
             return Err(Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the container was not started"));
         };
         if let Some(exit) = process.exited_within(Duration::ZERO).await {
-            return Err(ended(process.as_mut(), exit, &self.last_words).await);
+            return Err(exit_failure(process.as_mut(), exit, &self.output_tail).await);
         }
         let check = async |line: &str, limit| self.run_check(context, line, limit).await;
-        let asked = self.health.ask(context, check).await;
-        asked.map_err(|why| failed(format!("its health check was not good: {why}")))
+        let result = self.health.run_check(context, check).await;
+        result.map_err(|why| failed(format!("its health check was not good: {why}")))
     }
 }
 
@@ -221,11 +224,11 @@ fn failed(message: String) -> Failure {
     Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
 }
 
-async fn ended(process: &mut dyn Process, exit: Exit, last_words: &LastWords) -> Failure {
+async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &OutputTail) -> Failure {
     process.output_received().await;
-    match last_words.any() {
-        said if said.is_empty() => failed(format!("the container {exit}")),
-        said => failed(format!("the container {exit}: {said}")),
+    match output_tail.last_line() {
+        line if line.is_empty() => failed(format!("the container {exit}")),
+        line => failed(format!("the container {exit}: {line}")),
     }
 }
 
@@ -236,8 +239,8 @@ fn find_engine(named: &str) -> Result<String, String> {
         return Err(format!("Engine is podman or docker, not `{named}`"));
     }
     let path = std::env::var_os("PATH").unwrap_or_default();
-    let is_there = |engine: &&str| std::env::split_paths(&path).any(|folder| folder.join(engine).is_file());
-    let found = engines.iter().copied().find(is_there);
+    let is_installed = |engine: &&str| std::env::split_paths(&path).any(|directory| directory.join(engine).is_file());
+    let found = engines.iter().copied().find(is_installed);
     found.map(str::to_owned).ok_or_else(|| format!("this node has no {}", engines.join(" and no ")))
 }
 
@@ -245,8 +248,8 @@ fn check_options(options: &[String]) -> Result<(), String> {
     for option in options {
         let name = option.split_once('=').map_or(option.as_str(), |(name, _)| name);
         // Several switches may stand in one word: -dit.
-        let switches = option.strip_prefix('-').filter(|switches| switches.bytes().all(|c| b"ditPq".contains(&c)));
-        if OWN_OPTIONS.contains(&name) || switches.is_some_and(|switches| switches.contains('d')) {
+        let flags = option.strip_prefix('-').filter(|flags| flags.bytes().all(|c| b"ditPq".contains(&c)));
+        if RESERVED_OPTIONS.contains(&name) || flags.is_some_and(|flags| flags.contains('d')) {
             return Err(format!("Options cannot have {name}: the cluster starts and ends the container"));
         }
     }
@@ -288,23 +291,23 @@ impl ResourceType for Container {
     /// What was killed is still known to the engine, with its name and ports.
     fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()> {
         Box::pin(async {
-            if std::mem::take(&mut self.is_left) {
+            if std::mem::take(&mut self.needs_removal) {
                 // Where it cannot be done now, the next start does it.
-                let _ = self.ask_engine(context, &["rm", "--force", &self.name], COMMAND_LIMIT).await;
+                let _ = self.run_engine(context, &["rm", "--force", &self.name], COMMAND_TIMEOUT).await;
             }
         })
     }
 
-    fn failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
-        let (process, last_words) = (self.process.as_mut()?, &self.last_words);
+    fn watch_failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
+        let (process, output_tail) = (self.process.as_mut()?, &self.output_tail);
         Some(Box::pin(async move {
             let exit = process.exited().await;
-            ended(process.as_mut(), exit, last_words).await
+            exit_failure(process.as_mut(), exit, output_tail).await
         }))
     }
 
-    fn looks_closer(&self) -> bool {
-        self.health.is_checked()
+    fn needs_looks_alive(&self) -> bool {
+        self.health.has_check()
     }
 }
 
@@ -313,7 +316,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn options_that_take_it_out_of_the_clusters_hands_are_refused() {
+    fn reserved_options_are_rejected() {
         let check = |line: &str| check_options(&split_command_line(line).unwrap());
         for good in ["--publish 80:80 -v /srv:/data", "-e d=1", "-it", "--env-file /x", "-P -p 1:1"] {
             assert_eq!(check(good), Ok(()), "{good}");

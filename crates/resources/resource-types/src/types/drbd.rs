@@ -3,11 +3,12 @@
 //! Which copy may be used is in the cluster database, and `quorate drbd` goes by that. What ends a resource needs no cluster.
 
 use crate::built_in::{BuiltInType, ResourceClass};
-use crate::disk::DiskOrder;
-use crate::file_system::{self, MOUNT_OPTIONS, RUN_CHECK};
+use crate::context::disk::DiskSpec;
+use crate::context::process::{LineReceiver, ProcessCommand, Stream};
+use crate::exec::short_command;
 use crate::leftover::{Leftover, LeftoverRule};
-use crate::process::{LineReceiver, ProcessCommand, Stream};
-use crate::{Call, Context, Failure, Identity, ResourceType, short_command};
+use crate::mount_properties::{self, MOUNT_OPTIONS, RUN_CHECK};
+use crate::{Call, Context, Failure, Identity, ResourceType};
 use model::Win32Code;
 use model::property::row::{list, text};
 use std::cell::RefCell;
@@ -39,70 +40,70 @@ const KERNEL_MODULE: &str = "/proc/drbd";
 /// What DRBD calls a copy that has every write.
 const UP_TO_DATE: &str = "UpToDate";
 /// The program of DRBD gives up after 2 minutes at the latest.
-const LIMIT: Duration = Duration::from_secs(130);
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(130);
 
 #[derive(Default)]
 struct Drbd {
     /// Both copies had every write when DRBD was last asked, and the cluster knows it.
-    are_equal: bool,
+    in_sync: bool,
 }
 
 /// The resource of DRBD, and what is to be mounted.
-fn read(context: &Context) -> Result<(&str, DiskOrder), Failure> {
+fn read(context: &Context) -> Result<(&str, DiskSpec), Failure> {
     let start = &context.start;
     let read = || {
         let resource = start.text(DRBD_RESOURCE).trim();
         check_name(resource)?;
-        let order = DiskOrder {
+        let spec = DiskSpec {
             id: format!("drbd.{resource}"),
-            mounts: file_system::mounts(start.list(super::MOUNT_POINTS))?,
-            options: file_system::options(start),
-            check: file_system::check(start),
+            mounts: mount_properties::mounts(start.list(super::MOUNT_POINTS))?,
+            options: mount_properties::options(start),
+            check: mount_properties::check_policy(start),
             reservation: None,
-            witness_of: None,
+            witness_owner: None,
         };
-        Ok((resource, order))
+        Ok((resource, spec))
     };
     read().map_err(|why: String| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))
 }
 
 /// It becomes a word of commands and a part of a path.
 fn check_name(resource: &str) -> Result<(), String> {
-    let is_good = |c: char| c.is_ascii_alphanumeric() || "_-.".contains(c);
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "_-.".contains(c);
     match resource {
         "" => Err("DrbdResource is not set: `drbdadm status` shows the resources of DRBD".to_owned()),
         // What drbdadm takes for every resource.
         "all" => Err("DrbdResource names one resource, not all".to_owned()),
-        _ if resource.starts_with(['-', '.']) || !resource.chars().all(is_good) => {
+        _ if resource.starts_with(['-', '.']) || !resource.chars().all(is_allowed) => {
             Err(format!("DrbdResource: `{}` is no name of a resource of DRBD", model::name::shorten(resource)))
         }
         _ => Ok(()),
     }
 }
 
-async fn run(context: &Context, program: &str, words: &[&str], receive_line: LineReceiver) -> Result<String, String> {
+async fn run(context: &Context, program: &str, args: &[&str], receive_line: LineReceiver) -> Result<String, String> {
     let command = ProcessCommand {
         program: program.to_owned(),
-        arguments: words.iter().map(|word| (*word).to_owned()).collect(),
+        arguments: args.iter().map(|arg| (*arg).to_owned()).collect(),
         directory: "/".into(),
         environment: Vec::new(),
         receive_line,
         identity: Identity::default(),
     };
-    short_command::run(context, command, LIMIT).await
+    short_command::run(context, command, COMMAND_TIMEOUT).await
 }
 
-async fn drbdadm(context: &Context, words: &[&str]) -> Result<String, String> {
-    let said = Rc::new(RefCell::new(String::new()));
-    let heard = Rc::clone(&said);
+async fn drbdadm(context: &Context, args: &[&str]) -> Result<String, String> {
+    let stderr = Rc::new(RefCell::new(String::new()));
+    let sink = Rc::clone(&stderr);
     let receive_line: LineReceiver = Rc::new(move |stream, line| {
         // The last line only says how the programs of DRBD have called each other.
         if stream == Stream::Stderr && !line.trim().is_empty() && !line.starts_with("Command '") {
-            line.trim().clone_into(&mut heard.borrow_mut());
+            line.trim().clone_into(&mut sink.borrow_mut());
         }
     });
-    let done = run(context, "drbdadm", words, receive_line).await;
-    done.map_err(|why| if said.borrow().is_empty() { why } else { said.borrow().clone() })
+    let result = run(context, "drbdadm", args, receive_line).await;
+    result.map_err(|why| if stderr.borrow().is_empty() { why } else { stderr.borrow().clone() })
 }
 
 /// An error of `drbdadm` proves nothing: it also fails for a resource that runs, as when its file is being edited. Then the kernel is asked.
@@ -114,8 +115,8 @@ async fn is_primary(context: &Context, resource: &str) -> Result<bool, String> {
         _ => {}
     }
     let lines = Rc::new(RefCell::new(Vec::new()));
-    let heard = Rc::clone(&lines);
-    let receive_line: LineReceiver = Rc::new(move |_, line| heard.borrow_mut().push(line.to_owned()));
+    let sink = Rc::clone(&lines);
+    let receive_line: LineReceiver = Rc::new(move |_, line| sink.borrow_mut().push(line.to_owned()));
     run(context, "drbdsetup", &["events2", "--now", "all"], receive_line).await?;
     is_listed_as_primary(&lines.take(), resource).ok_or_else(|| "the list of drbdsetup is incomplete".to_owned())
 }
@@ -130,8 +131,8 @@ fn is_listed_as_primary(lines: &[String], resource: &str) -> Option<bool> {
 /// What needs the cluster.
 async fn quorate_drbd(context: &Context, verb: &str, resource: &str) -> Result<(), Failure> {
     let socket = context.node.socket.to_string_lossy();
-    let words = ["--cluster", &socket, "drbd", verb, resource];
-    match run(context, OWN_PROGRAM, &words, context.log_lines()).await {
+    let args = ["--cluster", &socket, "drbd", verb, resource];
+    match run(context, OWN_PROGRAM, &args, context.log_lines()).await {
         Ok(_) => Ok(()),
         Err(why) => Err(failed(why)),
     }
@@ -142,17 +143,17 @@ fn failed(why: String) -> Failure {
 }
 
 impl Drbd {
-    async fn hold(&mut self, context: &Context) -> Result<(), Failure> {
-        let (resource, order) = read(context)?;
+    async fn acquire(&mut self, context: &Context) -> Result<(), Failure> {
+        let (resource, spec) = read(context)?;
         quorate_drbd(context, "promote", resource).await?;
-        let places = context.disks().hold(context, &order).await?;
-        context.describe(&places);
+        let mounts = context.disks().acquire(context, &spec).await?;
+        context.set_status(&mounts);
         Ok(())
     }
 
-    async fn let_go(&self, context: &Context) -> Result<(), Failure> {
-        let (resource, order) = read(context)?;
-        context.disks().let_go(context, &order).await?;
+    async fn release(&self, context: &Context) -> Result<(), Failure> {
+        let (resource, spec) = read(context)?;
+        context.disks().release(context, &spec).await?;
         let unknown = |why| failed(format!("whether {resource} is still primary here is not known: {why}"));
         if !is_primary(context, resource).await.map_err(unknown)? {
             return Ok(());
@@ -166,13 +167,13 @@ impl Drbd {
     }
 
     async fn check(&mut self, context: &Context) -> Result<(), Failure> {
-        let (resource, order) = read(context)?;
-        context.disks().check(context, &order).await?;
-        self.compare(context, resource).await
+        let (resource, spec) = read(context)?;
+        context.disks().check(context, &spec).await?;
+        self.check_replicas(context, resource).await
     }
 
     /// Fails when this node's copy cannot be used, and tells the cluster when both count again: DRBD 8.4 does not call its handler for that.
-    async fn compare(&mut self, context: &Context, resource: &str) -> Result<(), Failure> {
+    async fn check_replicas(&mut self, context: &Context, resource: &str) -> Result<(), Failure> {
         let states = match drbdadm(context, &["dstate", resource]).await {
             Ok(states) => states,
             // Somebody may just be writing its configuration.
@@ -181,43 +182,43 @@ impl Drbd {
                 return Ok(());
             }
         };
-        let DrbdCopies { own, are_equal } = DrbdCopies::read(&states);
-        if own != UP_TO_DATE {
-            return Err(failed(format!("this node's copy of {resource} is {own}: drbdadm status {resource}")));
+        let DrbdReplicas { local, in_sync } = DrbdReplicas::parse(&states);
+        if local != UP_TO_DATE {
+            return Err(failed(format!("this node's copy of {resource} is {local}: drbdadm status {resource}")));
         }
-        if are_equal
-            && !self.are_equal
+        if in_sync
+            && !self.in_sync
             && let Err(failure) = quorate_drbd(context, "unfence-peer", resource).await
         {
             context.log(Stream::Host, &failure.message);
             return Ok(());
         }
-        self.are_equal = are_equal;
+        self.in_sync = in_sync;
         Ok(())
     }
 
     async fn offline(&mut self, context: &Context) -> Result<(), Failure> {
         // The next owner may be the other copy.
-        let _ = self.compare(context, read(context)?.0).await;
-        self.let_go(context).await
+        let _ = self.check_replicas(context, read(context)?.0).await;
+        self.release(context).await
     }
 }
 
 /// What `drbdadm dstate` says.
 #[derive(PartialEq, Eq, Debug)]
-pub struct DrbdCopies {
+pub struct DrbdReplicas {
     /// The state of this node's copy.
-    pub own: String,
+    pub local: String,
     /// All copies are there and have every write.
-    pub are_equal: bool,
+    pub in_sync: bool,
 }
 
-impl DrbdCopies {
+impl DrbdReplicas {
     /// `UpToDate/Inconsistent`: this node's copy comes first.
-    pub fn read(states: &str) -> DrbdCopies {
+    pub fn parse(states: &str) -> DrbdReplicas {
         let states: Vec<&str> = states.trim().split('/').collect();
-        let are_equal = states.len() > 1 && states.iter().all(|state| *state == UP_TO_DATE);
-        DrbdCopies { own: states[0].to_owned(), are_equal }
+        let in_sync = states.len() > 1 && states.iter().all(|state| *state == UP_TO_DATE);
+        DrbdReplicas { local: states[0].to_owned(), in_sync }
     }
 }
 
@@ -227,7 +228,7 @@ impl ResourceType for Drbd {
     }
 
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.hold(context))
+        Box::pin(self.acquire(context))
     }
 
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
@@ -235,11 +236,11 @@ impl ResourceType for Drbd {
     }
 
     fn terminate<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.let_go(context))
+        Box::pin(self.release(context))
     }
 
     fn looks_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(async { context.disks().look(&read(context)?.1) })
+        Box::pin(async { context.disks().check_mounted(&read(context)?.1) })
     }
 
     fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
@@ -256,8 +257,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn copies_are_equal_when_each_has_every_write() {
-        for (states, own, are_equal) in [
+    fn replicas_are_in_sync_when_all_are_up_to_date() {
+        for (states, own, in_sync) in [
             ("UpToDate/UpToDate\n", "UpToDate", true),
             ("UpToDate/UpToDate/Inconsistent", "UpToDate", false),
             ("UpToDate/DUnknown", "UpToDate", false),
@@ -265,12 +266,12 @@ mod tests {
             ("UpToDate", "UpToDate", false),
             ("", "", false),
         ] {
-            assert_eq!(DrbdCopies::read(states), DrbdCopies { own: own.into(), are_equal }, "{states}");
+            assert_eq!(DrbdReplicas::parse(states), DrbdReplicas { local: own.into(), in_sync }, "{states}");
         }
     }
 
     #[test]
-    fn only_a_complete_list_proves_that_a_resource_is_not_primary() {
+    fn only_complete_list_proves_resource_is_not_primary() {
         let lines = [
             "exists resource name:data role:Primary suspended:no",
             "exists connection name:logs conn-name:peer connection:Connected role:Primary",
@@ -284,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_is_one_resource_and_no_option_or_path() {
+    fn name_must_not_be_an_option_or_path() {
         assert_eq!(check_name("data-1_a.b"), Ok(()));
         for bad in ["", "all", "--force", "a/0", "..", "a b", "a\nb", "$x"] {
             assert!(check_name(bad).is_err(), "{bad}");

@@ -1,16 +1,19 @@
-//! `File Share`: a folder that clients use over the network, by SMB ([`crate::smb`]) or NFS ([`crate::nfs`]).
+//! `File Share`: a folder that clients use over the network, by SMB ([`crate::types::file_share::smb`]) or NFS ([`crate::types::file_share::nfs`]).
+
+pub(crate) mod nfs;
+pub(crate) mod smb;
 
 use crate::built_in::BuiltInType;
+use crate::context::shared_program::SharedProgram;
+use crate::context::start::Start;
+use crate::exec::user_path::{PathError, UserPath};
 use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
-use crate::nfs::Export;
-use crate::shared_program::SharedProgram;
-use crate::smb::{self, SmbShare};
-use crate::start::Start;
-use crate::user_path::{Trouble, UserPath};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
 use model::property::Range::Any;
 use model::property::row::{ALL_BITS, SWITCH, dword, list, text};
+use nfs::Export;
+use smb::SmbShare;
 use std::time::Duration;
 
 /// The name of the type.
@@ -69,7 +72,7 @@ fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
 }
 
 /// What a look at the folder may take: a file system that hangs is one that does not work.
-const LOOK_LIMIT: Duration = Duration::from_secs(10);
+const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
 
 fn is_nfs(protocol: &str) -> bool {
     protocol.trim().eq_ignore_ascii_case("nfs")
@@ -89,19 +92,19 @@ enum Share {
 impl Share {
     fn read(context: &Context) -> Result<Share, Failure> {
         let start = &context.start;
-        let wrong = |why: String| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why);
+        let invalid = |why: String| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why);
         match start.text(FILE_SHARE_PROTOCOL).trim() {
-            protocol if is_nfs(protocol) => Export::read(start).map(Share::Nfs).map_err(wrong),
+            protocol if is_nfs(protocol) => Export::read(start).map(Share::Nfs).map_err(invalid),
             protocol if protocol.is_empty() || protocol.eq_ignore_ascii_case("smb") => {
-                SmbShare::read(context).map(Share::Smb).map_err(wrong)
+                SmbShare::read(context).map(Share::Smb).map_err(invalid)
             }
-            protocol => Err(wrong(format!("Protocol is SMB or NFS, not `{protocol}`"))),
+            protocol => Err(invalid(format!("Protocol is SMB or NFS, not `{protocol}`"))),
         }
     }
 }
 
 /// A folder that clients are to see, named by an absolute path in one line.
-pub(crate) fn folder(start: &Start) -> Result<&str, String> {
+pub(crate) fn shared_path(start: &Start) -> Result<&str, String> {
     let path = start.text(PATH).trim();
     match path.starts_with('/') && !path.contains(char::is_control) {
         true => Ok(path),
@@ -109,42 +112,42 @@ pub(crate) fn folder(start: &Start) -> Result<&str, String> {
     }
 }
 
-async fn look(context: &Context) -> Result<(), Failure> {
+async fn check_directory(context: &Context) -> Result<(), Failure> {
     let path = context.start.text(PATH).trim();
-    let why = match UserPath::new(context, path, LOOK_LIMIT).run("test", &["-d"]).await {
+    let why = match UserPath::new(context, path, CHECK_TIMEOUT).run("test", &["-d"]).await {
         Ok(_) => return Ok(()),
-        Err(Trouble::Refused(_)) => format!("{path} is no folder here"),
-        Err(Trouble::Hangs(why)) => why,
+        Err(PathError::Failed(_)) => format!("{path} is no folder here"),
+        Err(PathError::TimedOut(why)) => why,
     };
     Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, why))
 }
 
 impl FileShare {
     async fn serve(&mut self, context: &Context) -> Result<(), Failure> {
-        look(context).await?;
+        check_directory(context).await?;
         match Share::read(context)? {
             Share::Smb(share) => {
                 self.server = Some(share.serve(context).await?);
-                context.describe(&share.description());
+                context.set_status(&share.description());
             }
             Share::Nfs(export) => {
-                export.put(context).await?;
-                context.describe(&export.description());
+                export.publish(context).await?;
+                context.set_status(&export.description());
             }
         }
         Ok(())
     }
 
     /// Also of what an earlier life has left.
-    async fn end(&mut self, context: &Context) -> Result<(), Failure> {
+    async fn stop(&mut self, context: &Context) -> Result<(), Failure> {
         match Share::read(context)? {
             Share::Smb(share) => {
                 if let Some(server) = self.server.take() {
-                    share.end(context, server.as_ref()).await;
+                    share.stop(context, server.as_ref()).await;
                 }
                 Ok(())
             }
-            Share::Nfs(export) => export.take_away(context).await,
+            Share::Nfs(export) => export.unpublish(context).await,
         }
     }
 
@@ -166,11 +169,11 @@ impl ResourceType for FileShare {
     }
 
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.end(context))
+        Box::pin(self.stop(context))
     }
 
     fn terminate<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.end(context))
+        Box::pin(self.stop(context))
     }
 
     fn looks_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
@@ -180,7 +183,7 @@ impl ResourceType for FileShare {
     fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
             self.check(context).await?;
-            look(context).await
+            check_directory(context).await
         })
     }
 
@@ -188,12 +191,12 @@ impl ResourceType for FileShare {
         Box::pin(async { self.server = None })
     }
 
-    fn failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
+    fn watch_failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
         let server = self.server.as_ref()?;
-        Some(Box::pin(async { smb::ended(server.ended().await) }))
+        Some(Box::pin(async { smb::exit_failure(server.exited().await) }))
     }
 
-    fn looks_closer(&self) -> bool {
+    fn needs_looks_alive(&self) -> bool {
         true
     }
 }

@@ -2,8 +2,8 @@
 //! (docs/decisions/0015-witness.md); the resource says whether the directory can be reached.
 
 use crate::built_in::{BuiltInType, CAN_BE_QUORUM};
+use crate::context::process::{Identity, ProcessCommand};
 use crate::leftover::{Leftover, LeftoverRule};
-use crate::process::{Identity, ProcessCommand};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
 use model::property::Range::Within;

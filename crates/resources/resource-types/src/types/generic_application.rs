@@ -2,12 +2,13 @@
 //! health check, if it has one, and has failed when it ends (properties, Generic Application; docs/applications.md).
 
 use crate::built_in::BuiltInType;
-use crate::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
-use crate::last_words::LastWords;
+use crate::context::process::{Exit, Process, Signal};
+use crate::exec::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
+use crate::exec::output_tail::OutputTail;
+use crate::exec::process_settings::{self, ProcessSettings};
+use crate::exec::short_command;
 use crate::leftover::{Leftover, LeftoverRule};
-use crate::process::{Exit, Process, Signal};
-use crate::surroundings::{self, Surroundings};
-use crate::{Call, Context, Failure, ResourceType, short_command};
+use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
 use model::property::Range;
 use model::property::row::{SWITCH, dword, list, text};
@@ -20,16 +21,16 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
         text("CommandLine", "the program and its arguments").required(),
         text("CurrentDirectory", "the folder in which the program starts").required(),
         list("Environment", "NAME=value strings that are added to the environment of the program"),
-        surroundings::GROUP,
+        process_settings::GROUP,
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
         dword("InteractWithDesktop", 0, SWITCH, "kept for old clients; has no effect"),
-        surroundings::LIMITS,
-        surroundings::SHELL,
+        process_settings::LIMITS,
+        process_settings::SHELL,
         STARTUP_TIME,
         text(STOP_SIGNAL, "the signal that asks the program to end: SIGINT, SIGQUIT ...; SIGTERM when empty").since(2),
         dword("UseNetworkName", 0, SWITCH, "the program sees the network name of its group as the name of its machine"),
-        surroundings::USER,
+        process_settings::USER,
     ],
     optional: &[dword(
         TERMINATE_DELAY,
@@ -49,20 +50,20 @@ const TERMINATE_DELAY_MS: u32 = 5_000;
 
 #[derive(Default)]
 struct GenericApplication {
-    words: Vec<String>,
-    surroundings: Surroundings,
+    argv: Vec<String>,
+    settings: ProcessSettings,
     health: Health,
     stop_signal: Option<Signal>,
     process: Option<Box<dyn Process>>,
-    last_words: LastWords,
+    output_tail: OutputTail,
 }
 
 impl GenericApplication {
     fn read_properties(&mut self, context: &Context) -> Result<(), String> {
         let start = &context.start;
-        self.surroundings = Surroundings::read(context)?;
-        let words = self.surroundings.words(start.text("CommandLine"));
-        self.words = words.map_err(|why| format!("CommandLine cannot be used: {why}"))?;
+        self.settings = ProcessSettings::read(context)?;
+        let argv = self.settings.argv(start.text("CommandLine"));
+        self.argv = argv.map_err(|why| format!("CommandLine cannot be used: {why}"))?;
         self.health = Health::read(start)?;
         self.stop_signal = match start.text(STOP_SIGNAL) {
             "" => None,
@@ -75,19 +76,19 @@ impl GenericApplication {
 
     async fn run(&mut self, context: &Context) -> Result<(), Failure> {
         // One that takes long says what it does.
-        let comes_up = Rc::new(Cell::new(self.health.is_checked()));
-        self.last_words = LastWords::default();
-        let lines = self.last_words.listen(context.log_lines_as_it_comes_up(Rc::clone(&comes_up)));
-        let mut process = context.start_process(self.surroundings.command(&self.words, lines)).await?;
-        let ask = async |line: &str, limit| run_check(context, &self.surroundings, line, limit).await;
-        let up = self.health.wait_until_up(context, process.as_mut(), ask).await;
-        comes_up.set(false);
+        let is_starting = Rc::new(Cell::new(self.health.has_check()));
+        self.output_tail = OutputTail::default();
+        let lines = self.output_tail.record(context.log_lines_during_startup(Rc::clone(&is_starting)));
+        let mut process = context.start_process(self.settings.command(&self.argv, lines)).await?;
+        let checker = async |line: &str, limit| run_check(context, &self.settings, line, limit).await;
+        let up = self.health.wait_until_up(context, process.as_mut(), checker).await;
+        is_starting.set(false);
         match up {
             Ok(()) => {
                 self.process = Some(process);
                 Ok(())
             }
-            Err(exit) => Err(ended(process.as_mut(), exit, &self.last_words).await),
+            Err(exit) => Err(exit_failure(process.as_mut(), exit, &self.output_tail).await),
         }
     }
 
@@ -97,13 +98,14 @@ impl GenericApplication {
         let signal = self.stop_signal.unwrap_or(Signal::TERMINATE);
         process.signal_group(signal);
         let delay_ms = context.start.dword(TERMINATE_DELAY, TERMINATE_DELAY_MS);
-        let group_ended = async |patience| process.group_ended(patience).await.then_some(());
-        if context.wait_for_end(Duration::from_millis(delay_ms.into()), group_ended).await.is_none() {
-            return context.forced(&format!("it had not ended {delay_ms} ms after {signal} ({TERMINATE_DELAY})"));
+        let poll_group = async |timeout| process.wait_for_group(timeout).await.then_some(());
+        if context.wait_for_exit(Duration::from_millis(delay_ms.into()), poll_group).await.is_none() {
+            return context
+                .report_forced_stop(&format!("it had not ended {delay_ms} ms after {signal} ({TERMINATE_DELAY})"));
         }
-        match process.left_behind().await {
+        match process.leftover_count().await {
             0 => {}
-            count => context.forced(&format!("it had left {count} of its processes running when it ended")),
+            count => context.report_forced_stop(&format!("it had left {count} of its processes running when it ended")),
         }
     }
 
@@ -112,24 +114,24 @@ impl GenericApplication {
             return Err(Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the application was not started"));
         };
         if let Some(exit) = process.exited_within(Duration::ZERO).await {
-            return Err(ended(process.as_mut(), exit, &self.last_words).await);
+            return Err(exit_failure(process.as_mut(), exit, &self.output_tail).await);
         }
-        let ask = async |line: &str, limit| run_check(context, &self.surroundings, line, limit).await;
-        self.health.ask(context, ask).await.map_err(|why| {
+        let checker = async |line: &str, limit| run_check(context, &self.settings, line, limit).await;
+        self.health.run_check(context, checker).await.map_err(|why| {
             Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("its health check was not good: {why}"))
         })
     }
 }
 
 /// Runs the command of a health check as the application runs.
-async fn run_check(context: &Context, surroundings: &Surroundings, line: &str, limit: Duration) -> Result<(), String> {
-    let words = surroundings.words(line)?;
-    short_command::run(context, surroundings.command(&words, Rc::new(|_, _| {})), limit).await.map(drop)
+async fn run_check(context: &Context, settings: &ProcessSettings, line: &str, limit: Duration) -> Result<(), String> {
+    let argv = settings.argv(line)?;
+    short_command::run(context, settings.command(&argv, Rc::new(|_, _| {})), limit).await.map(drop)
 }
 
 /// Why it is not there any more, with its last words.
-async fn ended(process: &mut dyn Process, exit: Exit, last_words: &LastWords) -> Failure {
-    let is_in_background = exit.success() && process.left_behind().await > 0;
+async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &OutputTail) -> Failure {
+    let is_in_background = exit.success() && process.leftover_count().await > 0;
     // Then no process holds its output any more.
     process.signal_group(Signal::KILL);
     process.output_received().await;
@@ -137,9 +139,9 @@ async fn ended(process: &mut dyn Process, exit: Exit, last_words: &LastWords) ->
     if is_in_background {
         message.push_str(" and went on in the background, but has to stay in the foreground");
     }
-    match last_words.any() {
-        said if said.is_empty() => {}
-        said => message.extend([": ", &said]),
+    match output_tail.last_line() {
+        line if line.is_empty() => {}
+        line => message.extend([": ", &line]),
     }
     Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
 }
@@ -187,15 +189,15 @@ impl ResourceType for GenericApplication {
         })
     }
 
-    fn failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
-        let (process, last_words) = (self.process.as_mut()?, &self.last_words);
+    fn watch_failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
+        let (process, output_tail) = (self.process.as_mut()?, &self.output_tail);
         Some(Box::pin(async move {
             let exit = process.exited().await;
-            ended(process.as_mut(), exit, last_words).await
+            exit_failure(process.as_mut(), exit, output_tail).await
         }))
     }
 
-    fn looks_closer(&self) -> bool {
-        self.health.is_checked()
+    fn needs_looks_alive(&self) -> bool {
+        self.health.has_check()
     }
 }

@@ -10,9 +10,9 @@
 //! gives it free: meanwhile it is neither moved nor taken offline, unless a request ignores that. The last such line of a call counts.
 
 use crate::built_in::BuiltInType;
-use crate::last_words::LastWords;
+use crate::context::process::{Identity, LineReceiver, ProcessCommand, Signal, Stream};
+use crate::exec::output_tail::OutputTail;
 use crate::leftover::{LEFTOVER_PROPERTY, Leftover, LeftoverRule, ResourceSettings};
-use crate::process::{Identity, LineReceiver, ProcessCommand, Signal, Stream};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
 use model::property::Range;
@@ -39,7 +39,7 @@ fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
 }
 
 /// How long the rest of a call's process group gets to disappear once it was killed.
-const GROUP_PATIENCE: Duration = Duration::from_secs(2);
+const KILL_TIMEOUT: Duration = Duration::from_secs(2);
 
 const LOCK: &str = "quorate:lock";
 const UNLOCK: &str = "quorate:unlock";
@@ -64,16 +64,16 @@ impl GenericScript {
             ));
         }
         let directory = context
-            .make_resource_directory()
+            .create_resource_directory()
             .map_err(|why| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))?;
-        let (said, locked) = (LastWords::default(), Rc::new(Cell::new(None)));
-        let lines = remember_lock(context.log_lines_as_progress(), Rc::clone(&locked));
+        let (tail, locked) = (OutputTail::default(), Rc::new(Cell::new(None)));
+        let lines = capture_lock(context.log_lines_as_progress(), Rc::clone(&locked));
         let command = ProcessCommand {
             program: path.to_owned(),
             arguments: vec![entry.to_owned()],
             directory,
             environment: context.environment(),
-            receive_line: said.listen(lines),
+            receive_line: tail.record(lines),
             identity: Identity::default(),
         };
         let mut process = context.start_process(command).await?;
@@ -86,19 +86,19 @@ impl GenericScript {
             process.keep();
         } else {
             process.signal_group(Signal::KILL);
-            process.group_ended(GROUP_PATIENCE).await;
+            process.wait_for_group(KILL_TIMEOUT).await;
         }
         if exit.success() {
             return Ok(());
         }
-        let reason = said.errors();
+        let reason = tail.stderr();
         let message = if reason.is_empty() { format!("`{entry}` {exit}") } else { reason };
         Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message))
     }
 }
 
 /// Keeps what the last line about the lock says, and passes all other lines on.
-fn remember_lock(next: LineReceiver, locked: Rc<Cell<Option<bool>>>) -> LineReceiver {
+fn capture_lock(next: LineReceiver, locked: Rc<Cell<Option<bool>>>) -> LineReceiver {
     Rc::new(move |stream, line| match (stream, line.trim_end()) {
         (Stream::Stdout, LOCK) => locked.set(Some(true)),
         (Stream::Stdout, UNLOCK) => locked.set(Some(false)),

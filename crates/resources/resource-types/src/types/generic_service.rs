@@ -2,8 +2,8 @@
 //! the resource, only the cluster starts the service, on every node.
 
 use crate::built_in::BuiltInType;
+use crate::context::system_service::{RunningService, ServiceSpec};
 use crate::leftover::{Leftover, LeftoverRule};
-use crate::system_service::{RunningService, ServiceOrder};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
 use model::property::row::{SWITCH, dword, text};
@@ -26,15 +26,15 @@ pub const GENERIC_SERVICE: &str = "Generic Service";
 pub const SERVICE_NAME: &str = "ServiceName";
 
 /// Without them no node could do its work: the cluster itself, and what it speaks to systemd by.
-const OF_THE_NODE: &[&str] = &["dbus", "dbus-broker", "quorate"];
-const OF_SYSTEMD: &str = "systemd-";
+const ESSENTIAL_SERVICES: &[&str] = &["dbus", "dbus-broker", "quorate"];
+const SYSTEMD_PREFIX: &str = "systemd-";
 
 /// Whether a service can be a resource; if not, why. systemd knows whether there is one of the name.
 pub fn check_service_name(name: &str) -> Result<(), String> {
     let stem = name.strip_suffix(".service").unwrap_or(name);
     match stem {
         "" => Err("ServiceName is not set".into()),
-        stem if OF_THE_NODE.contains(&stem) || stem.starts_with(OF_SYSTEMD) => {
+        stem if ESSENTIAL_SERVICES.contains(&stem) || stem.starts_with(SYSTEMD_PREFIX) => {
             Err(format!("{stem} has to run on every node, so it cannot be a resource"))
         }
         _ => Ok(()),
@@ -53,8 +53,8 @@ impl GenericService {
         if !parameters.is_empty() {
             variables.push(("STARTUP_PARAMETERS".to_owned(), parameters.to_owned()));
         }
-        let running = context.services().start(ServiceOrder { name: name.to_owned(), variables }).await?;
-        context.describe(running.name());
+        let running = context.services().start(ServiceSpec { name: name.to_owned(), variables }).await?;
+        context.set_status(running.name());
         self.running = Some(running);
         Ok(())
     }
@@ -108,8 +108,8 @@ impl ResourceType for GenericService {
         Box::pin(async { self.running = None })
     }
 
-    fn failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
-        Some(self.running.as_ref()?.ended())
+    fn watch_failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
+        Some(self.running.as_ref()?.exited())
     }
 }
 
@@ -118,7 +118,7 @@ mod tests {
     use super::check_service_name;
 
     #[test]
-    fn what_every_node_needs_is_no_resource() {
+    fn essential_services_cannot_be_resources() {
         for good in ["nginx", "postgresql@15-main.service", "dbus-x"] {
             assert_eq!(check_service_name(good), Ok(()));
         }

@@ -1,14 +1,16 @@
 //! `IP Address` and `IPv6 Address`: an address that clients reach the group by, and that moves with it (properties, IP
 //! Address).
 
-use crate::address::{AddressLease, AddressOrder, LeaseOrder, NetworkChoice, ServedAddress};
+pub(crate) mod load_balancer;
+
 use crate::built_in::{BuiltInType, ResourceClass};
-use crate::description::Description;
-use crate::first_of::first_of;
+use crate::context::address::{AddressLease, AddressSpec, DhcpLeaseSpec, NetworkChoice, ServedAddress};
+use crate::context::start::Start;
+use crate::context::status_update::StatusUpdate;
 use crate::leftover::{Leftover, LeftoverRule};
-use crate::load_balancer::{PROBE_PORT, PROBE_THRESHOLD, Probed};
-use crate::start::Start;
+use crate::race::first_of;
 use crate::{Call, Context, Failure, ResourceType};
+use load_balancer::{LoadBalancerProbes, PROBE_PORT, PROBE_THRESHOLD};
 use model::property::Range::{Any, Within, WithinOr};
 use model::property::row::{SWITCH, dword, file_time, text};
 use model::{Value, Win32Code};
@@ -38,7 +40,7 @@ pub(super) const IPV4_TYPE: BuiltInType = BuiltInType {
     ],
     class: ResourceClass::Network,
     subclass: SUBCLASS,
-    taken_at_once: &[PROBE_PORT, PROBE_THRESHOLD],
+    reconfigurable: &[PROBE_PORT, PROBE_THRESHOLD],
     controls: &[RENEW_LEASE],
     ..BuiltInType::new("IP Address", "ip-address", LeftoverRule::Always(Leftover::Nothing), || {
         Box::new(IpAddress::new(read_ipv4))
@@ -67,7 +69,7 @@ const SUBCLASS: u32 = 0x8000_0000;
 pub const RENEW_LEASE: u32 = 0x0140_01BE;
 const DHCP_ADDRESS: &str = "DhcpAddress";
 /// Addresses that a DHCP server may give before one is free.
-const LEASES_TRIED: usize = 2;
+const LEASE_TRIES_MAX: usize = 2;
 
 type AddressAndPrefix = (IpAddr, Option<u8>);
 /// What the two types differ in.
@@ -75,50 +77,50 @@ type ReadAddress = fn(&Start) -> Result<AddressAndPrefix, Failure>;
 
 struct IpAddress {
     read: ReadAddress,
-    wanted: Option<Wanted>,
+    source: Option<AddressSource>,
     served: Option<Box<dyn ServedAddress>>,
     /// From a DHCP server.
     lease: Option<Box<dyn AddressLease>>,
-    probed: Option<Probed>,
+    load_balancer: Option<LoadBalancerProbes>,
 }
 
 /// Where the address comes from.
 #[derive(Clone, PartialEq, Eq, Debug)]
-enum Wanted {
-    Address(AddressOrder),
-    Lease(LeaseOrder),
+enum AddressSource {
+    Static(AddressSpec),
+    Dhcp(DhcpLeaseSpec),
 }
 
 impl IpAddress {
     fn new(read: ReadAddress) -> IpAddress {
-        IpAddress { read, wanted: None, served: None, lease: None, probed: None }
+        IpAddress { read, source: None, served: None, lease: None, load_balancer: None }
     }
 
     async fn serve(&mut self, context: &Context) -> Result<(), Failure> {
-        match self.wanted.clone().expect("open comes before online") {
-            Wanted::Address(order) => self.served = Some(context.addresses().put_on(order).await?),
-            Wanted::Lease(order) => self.serve_lease(context, order).await?,
+        match self.source.clone().expect("open comes before online") {
+            AddressSource::Static(spec) => self.served = Some(context.addresses().assign(spec).await?),
+            AddressSource::Dhcp(spec) => self.serve_lease(context, spec).await?,
         }
-        self.probed = Probed::open(context);
-        context.describe(&self.description());
+        self.load_balancer = LoadBalancerProbes::open(context);
+        context.set_status(&self.description());
         if let Some(lease) = &self.lease {
-            context.describe_anew(&of_lease(lease.as_ref(), self.description()));
+            context.update_status(&lease_status(lease.as_ref(), self.description()));
         }
         Ok(())
     }
 
-    async fn serve_lease(&mut self, context: &Context, mut order: LeaseOrder) -> Result<(), Failure> {
+    async fn serve_lease(&mut self, context: &Context, mut spec: DhcpLeaseSpec) -> Result<(), Failure> {
         for number in 1.. {
-            let mut lease = context.addresses().lease(order.clone()).await?;
-            let facts = lease.facts();
-            let address = AddressOrder {
-                address: facts.address.into(),
-                prefix: Some(facts.prefix),
-                network: NetworkChoice::Named(facts.interface),
+            let mut lease = context.addresses().lease(spec.clone()).await?;
+            let info = lease.info();
+            let address = AddressSpec {
+                address: info.address.into(),
+                prefix: Some(info.prefix),
+                network: NetworkChoice::Named(info.interface),
                 // The server knows what its subnet is.
                 outside_subnet: true,
             };
-            match context.addresses().put_on(address).await {
+            match context.addresses().assign(address).await {
                 Ok(served) => {
                     self.served = Some(served);
                     self.lease = Some(lease);
@@ -126,8 +128,8 @@ impl IpAddress {
                 }
                 Err(failure) if failure.code == Win32Code::ERROR_CLUSTER_IPADDR_IN_USE => {
                     lease.decline().await;
-                    order.known = None;
-                    if number == LEASES_TRIED {
+                    spec.previous = None;
+                    if number == LEASE_TRIES_MAX {
                         return Err(failure);
                     }
                 }
@@ -139,13 +141,13 @@ impl IpAddress {
 
     fn description(&self) -> String {
         let served = self.served.as_ref().map_or_else(String::new, |served| served.description());
-        let lease = self.lease.as_ref().map(|lease| format!("from the DHCP server {}", lease.facts().server));
-        let probed = self.probed.as_ref().map(Probed::description);
-        [Some(served), lease, probed].into_iter().flatten().collect::<Vec<_>>().join(", ")
+        let lease = self.lease.as_ref().map(|lease| format!("from the DHCP server {}", lease.info().server));
+        let load_balancer = self.load_balancer.as_ref().map(LoadBalancerProbes::description);
+        [Some(served), lease, load_balancer].into_iter().flatten().collect::<Vec<_>>().join(", ")
     }
 
-    fn end(&mut self) {
-        self.probed = None;
+    fn release(&mut self) {
+        self.load_balancer = None;
         self.served = None;
         self.lease = None;
     }
@@ -159,58 +161,62 @@ impl IpAddress {
 }
 
 /// Until the address is lost.
-async fn keep_lease(lease: &mut dyn AddressLease, context: &Context, text: String) -> Failure {
+async fn maintain_lease(lease: &mut dyn AddressLease, context: &Context, text: String) -> Failure {
     loop {
         if let Err(failure) = lease.renewed().await {
             return failure;
         }
-        context.describe_anew(&of_lease(lease, text.clone()));
+        context.update_status(&lease_status(lease, text.clone()));
     }
 }
 
-fn of_lease(lease: &dyn AddressLease, text: String) -> Description {
-    let facts = lease.facts();
-    let mask = Ipv4Addr::from_bits(u32::MAX.checked_shl(32 - u32::from(facts.prefix)).unwrap_or(0));
+fn lease_status(lease: &dyn AddressLease, text: String) -> StatusUpdate {
+    let info = lease.info();
+    let mask = Ipv4Addr::from_bits(u32::MAX.checked_shl(32 - u32::from(info.prefix)).unwrap_or(0));
     let address = |address: Ipv4Addr| Value::Sz(address.to_string());
     let properties = vec![
-        (DHCP_ADDRESS, address(facts.address)),
-        ("DhcpServer", address(facts.server)),
+        (DHCP_ADDRESS, address(info.address)),
+        ("DhcpServer", address(info.server)),
         ("DhcpSubnetMask", address(mask)),
-        ("LeaseExpiresTime", Value::Qword(facts.expires)),
-        ("LeaseObtainedTime", Value::Qword(facts.obtained)),
+        ("LeaseExpiresTime", Value::Qword(info.expires)),
+        ("LeaseObtainedTime", Value::Qword(info.obtained)),
     ];
-    Description { properties, ..Description::good(text) }
+    StatusUpdate { properties, ..StatusUpdate::healthy(text) }
 }
 
-fn read_wanted(read: ReadAddress, start: &Start) -> Result<Wanted, Failure> {
+fn read_source(read: ReadAddress, start: &Start) -> Result<AddressSource, Failure> {
     if start.dword("EnableDhcp", 0) != 1 {
-        return read_order(read, start).map(Wanted::Address);
+        return read_spec(read, start).map(AddressSource::Static);
     }
     if start.level < 2 {
         let message = "EnableDhcp is set, and has an effect from functional level 2 on: quorate cluster upgrade";
         return Err(Failure::new(Win32Code::ERROR_NOT_SUPPORTED, message));
     }
     let network = Some(start.text("Network").to_owned()).filter(|network| !network.is_empty());
-    Ok(Wanted::Lease(LeaseOrder { resource: start.resource, network, known: start.text(DHCP_ADDRESS).parse().ok() }))
+    Ok(AddressSource::Dhcp(DhcpLeaseSpec {
+        resource: start.resource,
+        network,
+        previous: start.text(DHCP_ADDRESS).parse().ok(),
+    }))
 }
 
-fn read_order(read: ReadAddress, start: &Start) -> Result<AddressOrder, Failure> {
+fn read_spec(read: ReadAddress, start: &Start) -> Result<AddressSpec, Failure> {
     let (address, prefix) = read(start)?;
     if address.is_unspecified() || address.is_loopback() || address.is_multicast() {
         return Err(configuration_error(format!("Address is {address}, which no client can reach")));
     }
     let network = match start.text("Network") {
-        "" => NetworkChoice::OfAddress,
+        "" => NetworkChoice::BySubnet,
         name => NetworkChoice::Named(name.to_owned()),
     };
-    Ok(AddressOrder { address, prefix, network, outside_subnet: start.dword("OverrideAddressMatch", 0) == 1 })
+    Ok(AddressSpec { address, prefix, network, outside_subnet: start.dword("OverrideAddressMatch", 0) == 1 })
 }
 
 fn read_ipv4(start: &Start) -> Result<AddressAndPrefix, Failure> {
     let address: Ipv4Addr = parse(start, "Address", "an IPv4 address")?;
     let prefix = match start.text("SubnetMask") {
         "" => None,
-        _ => Some(prefix_of(parse(start, "SubnetMask", "an IPv4 mask")?)?),
+        _ => Some(prefix_length(parse(start, "SubnetMask", "an IPv4 mask")?)?),
     };
     Ok((address.into(), prefix))
 }
@@ -235,7 +241,7 @@ fn parse<T: std::str::FromStr>(start: &Start, property: &str, what: &str) -> Res
 }
 
 /// The number of leading ones, if only zeroes follow.
-fn prefix_of(mask: Ipv4Addr) -> Result<u8, Failure> {
+fn prefix_length(mask: Ipv4Addr) -> Result<u8, Failure> {
     let bits = u32::from(mask);
     if bits.leading_ones() + bits.trailing_zeros().min(32) < 32 || bits == 0 {
         return Err(configuration_error(format!("SubnetMask is {mask}, which is not a mask")));
@@ -250,7 +256,7 @@ fn configuration_error(message: String) -> Failure {
 impl ResourceType for IpAddress {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
-            self.wanted = Some(read_wanted(self.read, &context.start)?);
+            self.source = Some(read_source(self.read, &context.start)?);
             Ok(())
         })
     }
@@ -261,14 +267,14 @@ impl ResourceType for IpAddress {
 
     fn offline<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
-            self.end();
+            self.release();
             Ok(())
         })
     }
 
     fn terminate<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
-            self.end();
+            self.release();
             Ok(())
         })
     }
@@ -282,32 +288,32 @@ impl ResourceType for IpAddress {
     }
 
     fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
-        Box::pin(async { self.end() })
+        Box::pin(async { self.release() })
     }
 
-    fn failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
+    fn watch_failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
         let text = self.description();
         let mut calls = vec![self.served.as_mut()?.lost(context)];
         if let Some(lease) = &mut self.lease {
-            calls.push(Box::pin(keep_lease(lease.as_mut(), context, text)));
+            calls.push(Box::pin(maintain_lease(lease.as_mut(), context, text)));
         }
-        if let Some(probed) = &mut self.probed {
-            calls.push(Box::pin(probed.failure()));
+        if let Some(load_balancer) = &mut self.load_balancer {
+            calls.push(Box::pin(load_balancer.watch_failure()));
         }
         Some(Box::pin(first_of(calls)))
     }
 
-    fn takes(&self, context: &Context, properties: &[(String, Value)]) -> bool {
+    fn can_reconfigure(&self, context: &Context, properties: &[(String, Value)]) -> bool {
         let new = Start { properties: properties.to_vec(), ..context.start.clone() };
-        Probed::settings(&new) != Probed::settings(&context.start)
+        LoadBalancerProbes::settings(&new) != LoadBalancerProbes::settings(&context.start)
     }
 
-    fn change<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+    fn reconfigure<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
             // The port may be the same.
-            self.probed = None;
-            self.probed = Probed::open(context);
-            context.describe_anew(&Description::good(self.description()));
+            self.load_balancer = None;
+            self.load_balancer = LoadBalancerProbes::open(context);
+            context.update_status(&StatusUpdate::healthy(self.description()));
             Ok(())
         })
     }
@@ -320,7 +326,7 @@ impl ResourceType for IpAddress {
                 return Err(Failure::new(Win32Code::ERROR_INVALID_STATE, message));
             };
             lease.renew().await?;
-            context.describe_anew(&of_lease(lease.as_ref(), text));
+            context.update_status(&lease_status(lease.as_ref(), text));
             Ok(())
         })
     }
@@ -360,17 +366,17 @@ mod tests {
 
     #[track_caller]
     fn check(read: ReadAddress, properties: &[(&str, Value)], expected: Result<(&str, Option<u8>), &str>) {
-        let order = read_order(read, &start("", properties));
-        let short = order.as_ref().map(|order| (order.address.to_string(), order.prefix));
+        let spec = read_spec(read, &start("", properties));
+        let short = spec.as_ref().map(|spec| (spec.address.to_string(), spec.prefix));
         match (short, expected) {
-            (Ok((address, prefix)), Ok(wanted)) => assert_eq!((address.as_str(), prefix), wanted),
-            (Err(failure), Err(wanted)) => assert_eq!(failure.message, wanted),
-            (got, wanted) => panic!("{got:?}, not {wanted:?}"),
+            (Ok((address, prefix)), Ok(expected_value)) => assert_eq!((address.as_str(), prefix), expected_value),
+            (Err(failure), Err(expected_value)) => assert_eq!(failure.message, expected_value),
+            (got, expected_value) => panic!("{got:?}, not {expected_value:?}"),
         }
     }
 
     #[test]
-    fn the_properties_of_an_ipv4_address_are_read() {
+    fn reads_ipv4_properties() {
         let address = ("Address", text("10.77.0.100"));
         check(read_ipv4, std::slice::from_ref(&address), Ok(("10.77.0.100", None)));
         check(read_ipv4, &[address.clone(), ("SubnetMask", text("255.255.255.0"))], Ok(("10.77.0.100", Some(24))));
@@ -386,18 +392,18 @@ mod tests {
     }
 
     #[test]
-    fn a_dhcp_server_is_asked_for_what_it_gave_before() {
+    fn dhcp_requests_previous_address() {
         let dhcp = [("EnableDhcp", Value::Dword(1)), ("Network", text("eth1")), (DHCP_ADDRESS, text("10.77.0.7"))];
-        let old = read_wanted(read_ipv4, &start("", &dhcp)).unwrap_err();
+        let old = read_source(read_ipv4, &start("", &dhcp)).unwrap_err();
         assert!(old.code == Win32Code::ERROR_NOT_SUPPORTED && old.message.ends_with("quorate cluster upgrade"));
         let start = Start { level: 2, ..start("", &dhcp) };
-        let (network, known) = (Some("eth1".to_owned()), Some(Ipv4Addr::new(10, 77, 0, 7)));
-        let order = LeaseOrder { resource: start.resource, network, known };
-        assert_eq!(read_wanted(read_ipv4, &start), Ok(Wanted::Lease(order)));
+        let (network, previous) = (Some("eth1".to_owned()), Some(Ipv4Addr::new(10, 77, 0, 7)));
+        let spec = DhcpLeaseSpec { resource: start.resource, network, previous };
+        assert_eq!(read_source(read_ipv4, &start), Ok(AddressSource::Dhcp(spec)));
     }
 
     #[test]
-    fn the_properties_of_an_ipv6_address_are_read() {
+    fn reads_ipv6_properties() {
         let address = ("Address", text("fd77::100"));
         check(read_ipv6, std::slice::from_ref(&address), Ok(("fd77::100", None)));
         check(read_ipv6, &[address.clone(), ("PrefixLength", Value::Dword(64))], Ok(("fd77::100", Some(64))));
@@ -406,10 +412,10 @@ mod tests {
     }
 
     #[test]
-    fn a_network_is_named_or_found_by_the_address() {
-        let order =
-            |name: &str| read_order(read_ipv4, &start("", &[("Address", text("10.0.0.9")), ("Network", text(name))]));
-        assert_eq!(order("").unwrap().network, NetworkChoice::OfAddress);
-        assert_eq!(order("eth1").unwrap().network, NetworkChoice::Named("eth1".to_owned()));
+    fn network_is_named_or_chosen_by_subnet() {
+        let spec =
+            |name: &str| read_spec(read_ipv4, &start("", &[("Address", text("10.0.0.9")), ("Network", text(name))]));
+        assert_eq!(spec("").unwrap().network, NetworkChoice::BySubnet);
+        assert_eq!(spec("eth1").unwrap().network, NetworkChoice::Named("eth1".to_owned()));
     }
 }

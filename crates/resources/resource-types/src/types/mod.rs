@@ -1,13 +1,13 @@
 //! The built-in resource types: a file for each, which says what it is and does, and a row here.
 //!
 //! Choices about their properties that the sources do not settle: `CommandLine` and `CurrentDirectory` are SZ, not EXPAND_SZ;
-//! `EnableNetBIOS` 1 (later 0); `Network` of an IP Address may be set; `Address` and `PrefixLength` of an IPv6 Address may be set, or none
+//! `EnableNetBIOS` 1 (later 0); `Network` of an IP Address may be set; `Static` and `PrefixLength` of an IPv6 Address may be set, or none
 //! could be made.
 
 mod cloud_witness;
 mod container;
 mod drbd;
-mod file_share;
+pub(crate) mod file_share;
 mod file_share_witness;
 mod generic_application;
 mod generic_script;
@@ -16,14 +16,14 @@ mod ip_address;
 mod network_name;
 mod physical_disk;
 mod power_agent;
-mod virtual_machine;
+pub mod virtual_machine;
 
 use crate::built_in::BuiltInType;
 
 pub use cloud_witness::CLOUD_WITNESS;
-pub use drbd::{DRBD, DRBD_RESOURCE, DrbdCopies};
+pub use drbd::{DRBD, DRBD_RESOURCE, DrbdReplicas};
 pub(crate) use file_share::{
-    CLIENTS, MAX_USERS, OPTIONS, READ_ONLY, REMARK, SHARE_FLAGS, SHARE_NAME, STATE_DIRECTORY, folder,
+    CLIENTS, MAX_USERS, OPTIONS, READ_ONLY, REMARK, SHARE_FLAGS, SHARE_NAME, STATE_DIRECTORY, shared_path,
 };
 pub use file_share::{FILE_SHARE, FILE_SHARE_ADDRESSES, FILE_SHARE_PROTOCOL, FILE_SHARE_SERVER};
 pub use file_share_witness::{FILE_SHARE_WITNESS, SHARE_PATH};
@@ -60,7 +60,7 @@ mod tests {
     use model::name::check_resource_type_name;
 
     #[test]
-    fn every_type_has_a_good_name_and_sorted_properties() {
+    fn types_have_valid_names_and_sorted_properties() {
         for built_in in BUILT_IN_TYPES {
             assert_eq!(check_resource_type_name(built_in.name), Ok(()));
             assert!(built_in.private.is_sorted_by_key(|property| fold::fold(property.name)), "{}", built_in.name);

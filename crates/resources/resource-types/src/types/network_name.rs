@@ -4,11 +4,11 @@
 //! Online never waits for a name server. What could not be registered is told, and tried again; the name is online all the same.
 
 use crate::built_in::{BuiltInType, ResourceClass};
-use crate::description::Description;
+use crate::context::dns_names::{ADDRESS_PROVIDERS, DnsRecordSpec, NameBackend, Registration};
+use crate::context::network_names::aliases;
+use crate::context::start::Start;
+use crate::context::status_update::StatusUpdate;
 use crate::leftover::{Leftover, LeftoverRule};
-use crate::names::{ADDRESS_PROVIDERS, NameOrder, NamePlace, Registration};
-use crate::network_names::aliases;
-use crate::start::Start;
 use crate::{Call, Context, Failure, ResourceType};
 use model::property::Range::{Any, Within, WithinOr};
 use model::property::row::{ALL_BITS, SWITCH, binary, dword, file_time, list, text};
@@ -48,7 +48,7 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     ],
     required_class: Some(ResourceClass::Network),
     name_only: true,
-    taken_at_once: &[ALIASES, TTL, REVERSE, ALL_ADDRESSES],
+    reconfigurable: &[ALIASES, TTL, REVERSE, ALL_ADDRESSES],
     controls: &[REGISTER_DNS_RECORDS],
     ..BuiltInType::new(NETWORK_NAME, "network-name", LeftoverRule::Always(Leftover::Nothing), || {
         Box::<NetworkName>::default()
@@ -70,36 +70,36 @@ const REVERSE: &str = "PublishPTRRecords";
 const TTL: &str = "HostRecordTTL";
 
 /// What is registered is looked after once a day, as in WSFC.
-const DAILY: Duration = Duration::from_secs(24 * 3_600);
+const REFRESH_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
 /// After a registration that failed, doubled with each further one.
-const TRY_AGAIN_MIN: Duration = Duration::from_secs(15);
-const TRY_AGAIN_MAX: Duration = Duration::from_secs(15 * 60);
+const RETRY_DELAY_MIN: Duration = Duration::from_secs(15);
+const RETRY_DELAY_MAX: Duration = Duration::from_secs(15 * 60);
 
 #[derive(Default)]
 struct NetworkName {
     /// As it was when it came online: another one is served from the next online on (policies 24.6).
     name: String,
-    last: Option<Last>,
+    last: Option<LastRegistration>,
     /// What is registered.
     records: Vec<String>,
     /// What the cluster shows.
-    told: String,
+    reported_status: String,
 }
 
 /// The latest registration.
-struct Last {
-    order: NameOrder,
+struct LastRegistration {
+    spec: DnsRecordSpec,
     at: Instant,
     /// In a row.
     failures: u32,
 }
 
-impl Last {
+impl LastRegistration {
     /// When the same is registered again, counted from then.
-    fn pause(&self) -> Duration {
+    fn next_delay(&self) -> Duration {
         match self.failures {
-            0 => DAILY,
-            failures => TRY_AGAIN_MIN.saturating_mul(1 << (failures - 1).min(10)).min(TRY_AGAIN_MAX),
+            0 => REFRESH_INTERVAL,
+            failures => RETRY_DELAY_MIN.saturating_mul(1 << (failures - 1).min(10)).min(RETRY_DELAY_MAX),
         }
     }
 }
@@ -116,7 +116,7 @@ fn providers(start: &Start) -> Vec<Provider> {
 }
 
 /// The name that clients look for: DnsName, or else Name.
-fn main_name(start: &Start) -> &str {
+fn primary_name(start: &Start) -> &str {
     match start.text(DNS_NAME).trim() {
         "" => start.text(NAME).trim(),
         name => name,
@@ -124,7 +124,7 @@ fn main_name(start: &Start) -> &str {
 }
 
 /// What is to be registered, or why nothing is.
-fn order(start: &Start, name: &str, place: &NamePlace, served: Vec<IpAddr>) -> Result<NameOrder, String> {
+fn spec(start: &Start, name: &str, backend: &NameBackend, served: Vec<IpAddr>) -> Result<DnsRecordSpec, String> {
     let all = providers(start);
     let mut addresses = served;
     if start.dword(ALL_ADDRESSES, 0) == 1 {
@@ -132,56 +132,56 @@ fn order(start: &Start, name: &str, place: &NamePlace, served: Vec<IpAddr>) -> R
     }
     addresses.sort();
     addresses.dedup();
-    let (zone, settings) = match place {
-        NamePlace::Unknown => return Err(String::new()),
+    let (zone, settings) = match backend {
+        NameBackend::Unknown => return Err(String::new()),
         // Clients do not expect to find it.
-        NamePlace::Nowhere if all.is_empty() || name.is_empty() => return Err(String::new()),
-        NamePlace::Nowhere => return Err(format!("{name} is registered nowhere: quorate network dns set --help")),
+        NameBackend::Nowhere if all.is_empty() || name.is_empty() => return Err(String::new()),
+        NameBackend::Nowhere => return Err(format!("{name} is registered nowhere: quorate network dns set --help")),
         _ if name.is_empty() => return Err("it has no name yet".to_owned()),
         _ if all.is_empty() => return Err(format!("{name} depends on no address, so it is registered nowhere")),
         _ if addresses.is_empty() => return Err(format!("{name} waits for an address that is online")),
-        NamePlace::HostsFile => return Err(format!("{name} is in /etc/hosts of the nodes")),
-        NamePlace::Unusable(why) => return Err(format!("{name} is not registered in the DNS: {why}")),
-        NamePlace::Zone { zone, settings } => (zone, *settings),
+        NameBackend::HostsFile => return Err(format!("{name} is in /etc/hosts of the nodes")),
+        NameBackend::Unusable(why) => return Err(format!("{name} is not registered in the DNS: {why}")),
+        NameBackend::Zone { zone, settings } => (zone, *settings),
     };
     // One with a domain is whole.
-    let whole = |name: &str| if name.contains('.') { name.to_owned() } else { format!("{name}.{zone}") };
-    let mut names = vec![whole(name)];
-    for alias in aliases(start.text(ALIASES)).map(whole) {
+    let qualify = |name: &str| if name.contains('.') { name.to_owned() } else { format!("{name}.{zone}") };
+    let mut names = vec![qualify(name)];
+    for alias in aliases(start.text(ALIASES)).map(qualify) {
         if !names.iter().any(|known| known.eq_ignore_ascii_case(&alias)) {
             names.push(alias);
         }
     }
     let (ttl_s, reverse) = (start.dword(TTL, 1200), start.dword(REVERSE, 0) == 1);
-    Ok(NameOrder { owner: start.resource, names, addresses, ttl_s, reverse, settings })
+    Ok(DnsRecordSpec { owner: start.resource, names, addresses, ttl_s, reverse, settings })
 }
 
 /// What is set of all that, whatever is online where.
-fn settings(start: &Start) -> (Result<NameOrder, String>, Vec<Provider>) {
-    let place = NamePlace::Zone { zone: String::new(), settings: 0 };
-    (order(start, "name", &place, vec![Ipv4Addr::UNSPECIFIED.into()]), providers(start))
+fn settings(start: &Start) -> (Result<DnsRecordSpec, String>, Vec<Provider>) {
+    let backend = NameBackend::Zone { zone: String::new(), settings: 0 };
+    (spec(start, "name", &backend, vec![Ipv4Addr::UNSPECIFIED.into()]), providers(start))
 }
 
 /// What the cluster is to show and keep of a registration.
-fn description(order: &NameOrder, done: &Registration) -> Description {
-    let domain = order.names[0].split_once('.').map_or("", |(_, domain)| domain);
-    let mut properties = vec![(DNS_RECORDS, Value::MultiSz(done.records.clone()))];
+fn registration_status(spec: &DnsRecordSpec, result: &Registration) -> StatusUpdate {
+    let domain = spec.names[0].split_once('.').map_or("", |(_, domain)| domain);
+    let mut properties = vec![(DNS_RECORDS, Value::MultiSz(result.records.clone()))];
     let status = |code: Win32Code| ("StatusDNS", Value::Dword(code.number()));
     let are = |names: &[String]| format!("{} {}", names.join(", "), if names.len() == 1 { "is" } else { "are" });
-    let addresses: Vec<String> = order.addresses.iter().map(IpAddr::to_string).collect();
-    let registered = format!("{} registered in the DNS with {}", are(&order.names), addresses.join(", "));
-    match &done.failure {
+    let addresses: Vec<String> = spec.addresses.iter().map(IpAddr::to_string).collect();
+    let registered = format!("{} registered in the DNS with {}", are(&spec.names), addresses.join(", "));
+    match &result.failure {
         None => {
             properties.extend([
                 ("DnsSuffix", Value::Sz(domain.to_owned())),
-                ("LastDNSUpdateTime", Value::Qword(done.at)),
+                ("LastDNSUpdateTime", Value::Qword(result.at)),
                 status(Win32Code::ERROR_SUCCESS),
             ]);
-            Description { properties, ..Description::good(registered) }
+            StatusUpdate { properties, ..StatusUpdate::healthy(registered) }
         }
         Some(failure) => {
             properties.push(status(failure.code));
-            let text = match &done.missing[..] {
+            let text = match &result.missing[..] {
                 [] => format!("{registered}, and the rest is tried again: {}", failure.message),
                 missing => format!(
                     "{} not registered in the DNS with the present addresses, and that is tried again: {}",
@@ -189,33 +189,34 @@ fn description(order: &NameOrder, done: &Registration) -> Description {
                     failure.message
                 ),
             };
-            Description { text, code: failure.code, properties }
+            StatusUpdate { text, code: failure.code, properties }
         }
     }
 }
 
 impl NetworkName {
-    fn order(&self, context: &Context) -> Result<NameOrder, String> {
+    fn current_spec(&self, context: &Context) -> Result<DnsRecordSpec, String> {
         let ids: Vec<ResourceId> = providers(&context.start).into_iter().map(|(id, _)| id).collect();
         let names = context.names();
-        order(&context.start, &self.name, &names.place(), names.served(&ids))
+        spec(&context.start, &self.name, &names.backend(), names.served(&ids))
     }
 
     /// Registers as often as there is a reason for it.
     async fn keep_registered(&mut self, context: &Context) -> Failure {
         loop {
-            let changes = context.names().changes();
-            let wait = match self.order(context) {
-                Ok(order) => self.register(context, order).await,
+            let changes = context.names().change_count();
+            let wait = match self.current_spec(context) {
+                Ok(spec) => self.register(context, spec).await,
                 Err(why) => {
                     self.last = None;
                     // That names are registered nowhere is said when they come online, and later only when something else was said before.
-                    let is_news = !self.told.is_empty() || context.names().place() != NamePlace::Nowhere;
-                    if is_news && self.told != why {
-                        context.describe_anew(&Description::good(why.clone()));
-                        self.told = why;
+                    let should_report =
+                        !self.reported_status.is_empty() || context.names().backend() != NameBackend::Nowhere;
+                    if should_report && self.reported_status != why {
+                        context.update_status(&StatusUpdate::healthy(why.clone()));
+                        self.reported_status = why;
                     }
-                    DAILY
+                    REFRESH_INTERVAL
                 }
             };
             context.names().changed(changes, wait).await;
@@ -223,27 +224,27 @@ impl NetworkName {
     }
 
     /// Answers when it has to be looked at again.
-    async fn register(&mut self, context: &Context, order: NameOrder) -> Duration {
-        let last = self.last.as_ref().filter(|last| last.order == order);
-        if let Some(left) = last.and_then(|last| last.pause().checked_sub(last.at.elapsed())) {
+    async fn register(&mut self, context: &Context, spec: DnsRecordSpec) -> Duration {
+        let last = self.last.as_ref().filter(|last| last.spec == spec);
+        if let Some(left) = last.and_then(|last| last.next_delay().checked_sub(last.at.elapsed())) {
             return left;
         }
         let before = last.map_or(0, |last| last.failures);
-        let done = context.names().register(&order, &self.records).await;
-        let description = description(&order, &done);
-        context.describe_anew(&description);
-        self.told = description.text;
-        let failures = if done.failure.is_some() { before + 1 } else { 0 };
-        self.records = done.records;
-        let last = self.last.insert(Last { order, at: Instant::now(), failures });
-        last.pause()
+        let result = context.names().register(&spec, &self.records).await;
+        let status = registration_status(&spec, &result);
+        context.update_status(&status);
+        self.reported_status = status.text;
+        let failures = if result.failure.is_some() { before + 1 } else { 0 };
+        self.records = result.records;
+        let last = self.last.insert(LastRegistration { spec, at: Instant::now(), failures });
+        last.next_delay()
     }
 }
 
 impl ResourceType for NetworkName {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
-            main_name(&context.start).clone_into(&mut self.name);
+            primary_name(&context.start).clone_into(&mut self.name);
             self.records = context.start.list(DNS_RECORDS).to_vec();
             Ok(())
         })
@@ -252,8 +253,8 @@ impl ResourceType for NetworkName {
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
             // The rest is told when it is known.
-            self.told = self.order(context).err().unwrap_or_default();
-            context.describe(&self.told);
+            self.reported_status = self.current_spec(context).err().unwrap_or_default();
+            context.set_status(&self.reported_status);
             Ok(())
         })
     }
@@ -280,13 +281,13 @@ impl ResourceType for NetworkName {
     }
 
     /// What only the cluster sets is no change.
-    fn takes(&self, context: &Context, properties: &[(String, Value)]) -> bool {
+    fn can_reconfigure(&self, context: &Context, properties: &[(String, Value)]) -> bool {
         let new = Start { properties: properties.to_vec(), ..context.start.clone() };
         settings(&new) != settings(&context.start)
     }
 
     /// Never ends: a name that is not registered is online all the same.
-    fn failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
+    fn watch_failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
         Some(Box::pin(self.keep_registered(context)))
     }
 
@@ -337,30 +338,33 @@ mod tests {
         (ADDRESS_PROVIDERS, Value::MultiSz(vec![format!("{ADDRESS} 10.0.0.80"), format!("{other} 10.0.1.80")]))
     }
 
-    fn ordered(properties: &[(&str, Value)], served: &[&str]) -> Result<(String, String), String> {
-        let (start, place) = (start(properties), NamePlace::Zone { zone: "example.org".to_owned(), settings: 1 });
+    fn names_and_addresses(properties: &[(&str, Value)], served: &[&str]) -> Result<(String, String), String> {
+        let (start, backend) = (start(properties), NameBackend::Zone { zone: "example.org".to_owned(), settings: 1 });
         let served = served.iter().map(|address| address.parse().unwrap()).collect();
-        let order = order(&start, main_name(&start), &place, served)?;
+        let order = spec(&start, primary_name(&start), &backend, served)?;
         let addresses: Vec<String> = order.addresses.iter().map(IpAddr::to_string).collect();
         Ok((order.names.join(" "), addresses.join(" ")))
     }
 
     #[test]
-    fn a_name_has_the_addresses_that_are_online_or_all_of_them() {
+    fn registers_online_addresses_or_all_of_them() {
         let name = (NAME, text("SHOP"));
-        let online = ordered(&[name.clone(), two_addresses()], &["10.0.0.80"]);
+        let online = names_and_addresses(&[name.clone(), two_addresses()], &["10.0.0.80"]);
         assert_eq!(online, Ok(("SHOP.example.org".into(), "10.0.0.80".into())));
-        let all = ordered(&[name.clone(), two_addresses(), (ALL_ADDRESSES, Value::Dword(1))], &["10.0.0.80"]);
+        let all =
+            names_and_addresses(&[name.clone(), two_addresses(), (ALL_ADDRESSES, Value::Dword(1))], &["10.0.0.80"]);
         assert_eq!(all, Ok(("SHOP.example.org".into(), "10.0.0.80 10.0.1.80".into())));
-        assert!(ordered(&[name.clone(), two_addresses()], &[]).unwrap_err().contains("waits for an address"));
-        assert!(ordered(&[name], &[]).unwrap_err().contains("depends on no address"));
+        assert!(
+            names_and_addresses(&[name.clone(), two_addresses()], &[]).unwrap_err().contains("waits for an address")
+        );
+        assert!(names_and_addresses(&[name], &[]).unwrap_err().contains("depends on no address"));
     }
 
     #[test]
-    fn names_are_whole_and_each_is_there_once() {
+    fn names_are_qualified_and_deduplicated() {
         let names = |properties: &[(&str, Value)]| {
             let all = [&[two_addresses()], properties].concat();
-            ordered(&all, &["10.0.0.80"]).map(|(names, _)| names)
+            names_and_addresses(&all, &["10.0.0.80"]).map(|(names, _)| names)
         };
         assert_eq!(names(&[(NAME, text("SHOP")), (DNS_NAME, text("shop-1"))]), Ok("shop-1.example.org".into()));
         let aliases = (ALIASES, text("www, SHOP;app.example.org  www"));
@@ -372,43 +376,50 @@ mod tests {
     }
 
     #[test]
-    fn why_a_name_is_in_no_dns_is_said() {
+    fn unregistered_name_reports_reason() {
         let start = start(&[(NAME, text("shop")), two_addresses()]);
-        let why = |place: NamePlace| order(&start, "shop", &place, vec![[10, 0, 0, 80].into()]).unwrap_err();
-        assert_eq!(why(NamePlace::Unknown), "");
-        assert!(why(NamePlace::Nowhere).contains("quorate network dns set"));
-        let alone = super::order(&self::start(&[]), "shop", &NamePlace::Nowhere, Vec::new());
+        let why = |backend: NameBackend| spec(&start, "shop", &backend, vec![[10, 0, 0, 80].into()]).unwrap_err();
+        assert_eq!(why(NameBackend::Unknown), "");
+        assert!(why(NameBackend::Nowhere).contains("quorate network dns set"));
+        let alone = super::spec(&self::start(&[]), "shop", &NameBackend::Nowhere, Vec::new());
         assert_eq!(alone, Err(String::new()), "clients do not expect to find it");
-        assert_eq!(why(NamePlace::HostsFile), "shop is in /etc/hosts of the nodes");
-        assert!(why(NamePlace::Unusable("its key is gone".into())).ends_with("its key is gone"));
+        assert_eq!(why(NameBackend::HostsFile), "shop is in /etc/hosts of the nodes");
+        assert!(why(NameBackend::Unusable("its key is gone".into())).ends_with("its key is gone"));
     }
 
     #[test]
-    fn a_failure_is_told_and_tried_again_at_growing_intervals() {
-        let place = NamePlace::Zone { zone: "x.org".into(), settings: 1 };
-        let order = order(&start(&[two_addresses()]), "shop", &place, vec![[10, 0, 0, 80].into()]).unwrap();
+    fn failure_is_reported_and_retried_with_backoff() {
+        let backend = NameBackend::Zone { zone: "x.org".into(), settings: 1 };
+        let order = spec(&start(&[two_addresses()]), "shop", &backend, vec![[10, 0, 0, 80].into()]).unwrap();
         let refused = Failure::new(Win32Code::DNS_ERROR_RCODE_REFUSED, "the server refuses it");
-        let done = |missing: &[&str], failure: Option<&Failure>| {
+        let result = |missing: &[&str], failure: Option<&Failure>| {
             let missing: Vec<String> = missing.iter().map(|name| (*name).to_owned()).collect();
-            description(&order, &Registration { records: Vec::new(), missing, failure: failure.cloned(), at: 5 })
+            registration_status(
+                &order,
+                &Registration { records: Vec::new(), missing, failure: failure.cloned(), at: 5 },
+            )
         };
-        let said = done(&["shop.x.org"], Some(&refused));
-        assert!(said.text.starts_with("shop.x.org is not registered") && said.text.ends_with("the server refuses it"));
-        assert_eq!(said.code, Win32Code::DNS_ERROR_RCODE_REFUSED);
-        let without_reverse = done(&[], Some(&refused)).text;
+        let failed_status = result(&["shop.x.org"], Some(&refused));
+        assert!(
+            failed_status.text.starts_with("shop.x.org is not registered")
+                && failed_status.text.ends_with("the server refuses it")
+        );
+        assert_eq!(failed_status.code, Win32Code::DNS_ERROR_RCODE_REFUSED);
+        let without_reverse = result(&[], Some(&refused)).text;
         assert!(without_reverse.starts_with("shop.x.org is registered in the DNS with 10.0.0.80, and the rest"));
-        assert!(!said.properties.iter().any(|(name, _)| *name == "LastDNSUpdateTime"));
-        let good = done(&[], None);
+        assert!(!failed_status.properties.iter().any(|(name, _)| *name == "LastDNSUpdateTime"));
+        let good = result(&[], None);
         assert!(good.properties.contains(&("LastDNSUpdateTime", Value::Qword(5))), "{good:?}");
-        let pause = |failures| Last { order: order.clone(), at: Instant::now(), failures }.pause().as_secs();
-        assert_eq!([0, 1, 2, 3, 7, 100].map(pause), [86_400, 15, 30, 60, 900, 900]);
+        let next_delay =
+            |failures| LastRegistration { spec: order.clone(), at: Instant::now(), failures }.next_delay().as_secs();
+        assert_eq!([0, 1, 2, 3, 7, 100].map(next_delay), [86_400, 15, 30, 60, 900, 900]);
     }
 
     #[test]
-    fn only_what_somebody_sets_is_a_change() {
-        let of = |properties: &[(&str, Value)]| settings(&start(&[&[two_addresses()], properties].concat()));
-        assert_eq!(of(&[("StatusDNS", Value::Dword(0))]), of(&[("StatusDNS", Value::Dword(5))]));
-        assert_ne!(of(&[(TTL, Value::Dword(60))]), of(&[(TTL, Value::Dword(61))]));
-        assert_ne!(of(&[(ALIASES, text("www"))]), of(&[]));
+    fn only_configured_properties_count_as_changes() {
+        let settings_for = |properties: &[(&str, Value)]| settings(&start(&[&[two_addresses()], properties].concat()));
+        assert_eq!(settings_for(&[("StatusDNS", Value::Dword(0))]), settings_for(&[("StatusDNS", Value::Dword(5))]));
+        assert_ne!(settings_for(&[(TTL, Value::Dword(60))]), settings_for(&[(TTL, Value::Dword(61))]));
+        assert_ne!(settings_for(&[(ALIASES, text("www"))]), settings_for(&[]));
     }
 }

@@ -6,15 +6,17 @@
 //! One that is a shared volume is mounted in the folder of its node, and served to all nodes from there (docs/volumes.md). One in the cluster's own group
 //! is there for the witness, which every node writes to it: it is neither reserved nor mounted (docs/decisions/0015-witness.md).
 
+pub(crate) mod shared_volume;
+
 use crate::built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass};
-use crate::disk::{CHECK_DISK, NODE_IS_SILENT, SHARED_VOLUME, WITNESS_DISK, volume_place};
-use crate::disk::{DiskOrder, MountOrder, Reservation};
-use crate::file_system::{self, MOUNT_OPTIONS, RUN_CHECK};
+use crate::context::disk::{CHECK_DISK, NODE_IS_SILENT, SHARED_VOLUME, WITNESS_DISK, volume_directory};
+use crate::context::disk::{DiskSpec, MountSpec, Reservation};
 use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
-use crate::shared_volume::Served;
+use crate::mount_properties::{self, MOUNT_OPTIONS, RUN_CHECK};
 use crate::{Call, Context, Failure, ResourceType};
 use model::property::row::{SWITCH, dword, list, text};
 use model::{SET_BACKUP_MODE, Win32Code};
+use shared_volume::ServedVolume;
 
 pub(super) const TYPE: BuiltInType = BuiltInType {
     private: &[
@@ -63,116 +65,116 @@ const SUBCLASS: u32 = 0x8000_0000;
 #[derive(Default)]
 struct PhysicalDisk {
     /// As a shared volume.
-    served: Option<Served>,
+    served: Option<ServedVolume>,
 }
 
 fn is_shared(context: &Context) -> bool {
     !context.start.text(SHARED_VOLUME).is_empty()
 }
 
-fn read_order(context: &Context) -> Result<DiskOrder, Failure> {
+fn read_spec(context: &Context) -> Result<DiskSpec, Failure> {
     let start = &context.start;
     let read = || {
         let id = start.text(DISK_ID).trim();
         if id.is_empty() {
             return Err("DiskId is not set: `quorate disk list` shows the disks".to_owned());
         }
-        let is_of_witness = start.dword(WITNESS_DISK, 0) == 1;
+        let is_witness = start.dword(WITNESS_DISK, 0) == 1;
         let mounts = match is_shared(context) {
             true => vec![volume_mount(context)],
-            false if is_of_witness => Vec::new(),
-            false => file_system::mounts(start.list(MOUNT_POINTS))?,
+            false if is_witness => Vec::new(),
+            false => mount_properties::mounts(start.list(MOUNT_POINTS))?,
         };
         if is_shared(context) && start.dword(USE_RESERVATIONS, 1) == 0 {
             return Err("a shared volume has to be on a disk that takes reservations (UseReservations)".to_owned());
         }
-        Ok(DiskOrder {
+        Ok(DiskSpec {
             id: id.to_owned(),
             mounts,
-            options: file_system::options(start),
-            check: file_system::check(start),
-            reservation: (!is_of_witness && start.dword(USE_RESERVATIONS, 1) != 0).then(|| Reservation {
+            options: mount_properties::options(start),
+            check: mount_properties::check_policy(start),
+            reservation: (!is_witness && start.dword(USE_RESERVATIONS, 1) != 0).then(|| Reservation {
                 from_others: start.dword("TakeFromOthers", 0) == 1,
                 node_was_missing: start.dword(NODE_IS_SILENT, 0) == 1,
             }),
             // The cluster keeps its group when quorum is forced, and not its own id.
-            witness_of: is_of_witness.then(|| start.group.to_string()),
+            witness_owner: is_witness.then(|| start.group.to_string()),
         })
     };
     read().map_err(|why| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))
 }
 
-fn volume_mount(context: &Context) -> MountOrder {
-    let folder = volume_place(&context.node.state_dir, context.start.resource).join("disk");
-    MountOrder { partition: None, folder: folder.to_string_lossy().into_owned() }
+fn volume_mount(context: &Context) -> MountSpec {
+    let directory = volume_directory(&context.node.state_dir, context.start.resource).join("disk");
+    MountSpec { partition: None, directory: directory.to_string_lossy().into_owned() }
 }
 
 impl PhysicalDisk {
-    async fn hold(&mut self, context: &Context) -> Result<(), Failure> {
-        let order = read_order(context)?;
-        let places = context.disks().hold(context, &order).await?;
+    async fn acquire(&mut self, context: &Context) -> Result<(), Failure> {
+        let spec = read_spec(context)?;
+        let mounts = context.disks().acquire(context, &spec).await?;
         match is_shared(context) {
-            true => self.served = Some(Served::begin(context, &places).await?),
-            false => context.describe(&places),
+            true => self.served = Some(ServedVolume::start(context, &mounts).await?),
+            false => context.set_status(&mounts),
         }
         Ok(())
     }
 
-    async fn let_go(&mut self, context: &Context) -> Result<(), Failure> {
-        let order = read_order(context)?;
+    async fn release(&mut self, context: &Context) -> Result<(), Failure> {
+        let spec = read_spec(context)?;
         if is_shared(context) {
-            context.disks().end_serving(context).await?;
+            context.disks().stop_serving(context).await?;
             self.served = None;
         }
-        context.disks().let_go(context, &order).await
+        context.disks().release(context, &spec).await
     }
 }
 
 impl ResourceType for PhysicalDisk {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(async { read_order(context).map(drop) })
+        Box::pin(async { read_spec(context).map(drop) })
     }
 
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.hold(context))
+        Box::pin(self.acquire(context))
     }
 
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.let_go(context))
+        Box::pin(self.release(context))
     }
 
     fn terminate<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.let_go(context))
+        Box::pin(self.release(context))
     }
 
     fn looks_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(async { context.disks().look(&read_order(context)?) })
+        Box::pin(async { context.disks().check_mounted(&read_spec(context)?) })
     }
 
     fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(async { context.disks().check(context, &read_order(context)?).await })
+        Box::pin(async { context.disks().check(context, &read_spec(context)?).await })
     }
 
     fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
         Box::pin(async { self.served = None })
     }
 
-    fn failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
+    fn watch_failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
         let served = self.served.as_mut()?;
-        Some(Box::pin(served.failure(context)))
+        Some(Box::pin(served.watch_failure(context)))
     }
 
     fn control<'a>(&'a mut self, context: &'a Context, code: u32, input: &'a [u8]) -> Call<'a, Result<(), Failure>> {
         Box::pin(async move {
-            let order = read_order(context)?;
+            let spec = read_spec(context)?;
             let Some(served) = &mut self.served else {
                 return Err(Failure::new(Win32Code::ERROR_CLUSTER_NOT_SHARED_VOLUME, "the disk is no shared volume"));
             };
-            served.control(context, &order, code, input).await
+            served.control(context, &spec, code, input).await
         })
     }
 
-    fn looks_closer(&self) -> bool {
+    fn needs_looks_alive(&self) -> bool {
         true
     }
 }

@@ -4,7 +4,7 @@
 use crate::Context;
 use crate::built_in::BuiltInType;
 use crate::leftover::{Leftover, LeftoverRule};
-use crate::standing::Standing;
+use crate::placeholder::Placeholder;
 use model::property::row::text;
 
 pub const POWER_AGENT: &str = "Power Agent";
@@ -20,12 +20,12 @@ pub(super) const TYPE: BuiltInType = BuiltInType {
     ],
     level: 2,
     ..BuiltInType::new(POWER_AGENT, "power-agent", LeftoverRule::Always(Leftover::Nothing), || {
-        Box::new(Standing(check))
+        Box::new(Placeholder(check))
     })
 };
 
 /// Agents of `fence-agents` 4.12 that switch nothing off.
-const NO_PROOF: &[&str] = &[
+const NON_POWER_AGENTS: &[&str] = &[
     // Their source marks them with `fabric_fencing`: they take a port, a disk or a service away from a machine that runs on.
     "fence_brocade",
     "fence_cisco_mds",
@@ -56,7 +56,7 @@ pub fn check_power_agent(agent: &str) -> Result<(), String> {
             model::name::shorten(agent)
         ));
     }
-    match NO_PROOF.contains(&agent) {
+    match NON_POWER_AGENTS.contains(&agent) {
         true => Err(format!("{agent} does not prove that a machine is off")),
         false => Ok(()),
     }
@@ -67,7 +67,7 @@ mod tests {
     use super::check_power_agent;
 
     #[test]
-    fn only_what_proves_that_a_machine_is_off_is_taken() {
+    fn only_power_fencing_agents_are_accepted() {
         for good in ["fence_ipmilan", "fence_vmware_rest", "fence_pve", "fence_virt"] {
             assert_eq!(check_power_agent(good), Ok(()));
         }

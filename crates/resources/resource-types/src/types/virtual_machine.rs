@@ -4,19 +4,23 @@
 //! When its group moves, it goes along while it runs: the services of both nodes have its memory copied by way of [`MIGRATION`] and [`MEMORY`]
 //! (docs/decisions/0027-live-migration.md). Here the source only sees that it was, and the target goes on with it.
 
+pub(crate) mod disk_fencing;
+pub mod disk_image;
+
 use super::USE_RESERVATIONS;
 use crate::built_in::BuiltInType;
-use crate::command_line::split_command_line;
-use crate::disk::DiskOrder;
-use crate::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
-use crate::installed::find_program;
-use crate::last_words::LastWords;
+use crate::context::disk::DiskSpec;
+use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand, Stream};
+use crate::context::start::Start;
+use crate::exec::command_line::split_command_line;
+use crate::exec::health_check::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, Health, STARTUP_TIME};
+use crate::exec::output_tail::OutputTail;
+use crate::exec::path_lookup::find_program;
+use crate::exec::short_command;
 use crate::leftover::LeftoverRule;
-use crate::machine_image::format_of;
-use crate::machine_storage::{IMAGE, TAKE_FROM_OTHERS, cache_mode, disk_to_reserve, leftover};
-use crate::process::{Exit, Identity, LineReceiver, Process, ProcessCommand, Stream};
-use crate::start::Start;
-use crate::{Call, Context, Failure, ResourceType, short_command};
+use crate::{Call, Context, Failure, ResourceType};
+use disk_fencing::{IMAGE, TAKE_FROM_OTHERS, cache_mode, disk_to_reserve, leftover};
+use disk_image::read_format;
 use model::Win32Code;
 use model::property::Range::{Any, Within};
 use model::property::row::{SWITCH, dword, text};
@@ -74,19 +78,19 @@ const AGENT: &str = "agent";
 /// The monitor by which its memory is copied, and the way of the memory: of the source out of QEMU, and of the target into it.
 pub const MIGRATION: &str = "migration";
 pub const MEMORY: &str = "memory";
-const HELLO: &str = r#"{"execute":"qmp_capabilities"}"#;
-const POWER_BUTTON: [&str; 2] = [HELLO, r#"{"execute":"system_powerdown"}"#];
-const STATUS: [&str; 2] = [HELLO, r#"{"execute":"query-status"}"#];
+const QMP_HANDSHAKE: &str = r#"{"execute":"qmp_capabilities"}"#;
+const POWER_BUTTON: [&str; 2] = [QMP_HANDSHAKE, r#"{"execute":"system_powerdown"}"#];
+const STATUS: [&str; 2] = [QMP_HANDSHAKE, r#"{"execute":"query-status"}"#];
 /// The switches of its network learn where it is now.
-const GO_ON: [&str; 3] = [
-    HELLO,
+const RESUME: [&str; 3] = [
+    QMP_HANDSHAKE,
     r#"{"execute":"cont"}"#,
     r#"{"execute":"announce-self","arguments":{"initial":50,"max":550,"rounds":5,"step":100}}"#,
 ];
 /// Looks at a machine that is being handed over, and the time between two of them. The service gives up long before.
-const LOOKS: u32 = 10_000;
-const LOOK_AGAIN: Duration = Duration::from_millis(5);
-const MONITOR_LIMIT: Duration = Duration::from_secs(10);
+const POLLS_MAX: u32 = 10_000;
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+const MONITOR_TIMEOUT: Duration = Duration::from_secs(10);
 /// Where Red Hat has it.
 const RED_HAT_PROGRAM: &str = "/usr/libexec/qemu-kvm";
 
@@ -97,9 +101,9 @@ struct VirtualMachine {
     directory: PathBuf,
     health: Health,
     /// Its image, if that is a device that it reserves.
-    disk: Option<DiskOrder>,
+    disk: Option<DiskSpec>,
     process: Option<Box<dyn Process>>,
-    last_words: LastWords,
+    output_tail: OutputTail,
 }
 
 impl VirtualMachine {
@@ -107,8 +111,8 @@ impl VirtualMachine {
         let name = format!("qemu-system-{}", std::env::consts::ARCH);
         let red_hat = || Some(PathBuf::from(RED_HAT_PROGRAM)).filter(|program| program.is_file());
         self.program = find_program(&name).or_else(red_hat).ok_or_else(|| format!("this node has no {name}"))?;
-        self.directory = context.make_resource_directory()?;
-        let format = format_of(context, context.start.text(IMAGE).trim()).await?;
+        self.directory = context.create_resource_directory()?;
+        let format = read_format(context, context.start.text(IMAGE).trim()).await?;
         self.disk = disk_to_reserve(context).await?;
         self.arguments = arguments(&context.start, &self.directory, format, cache_mode(context).await?)?;
         self.health = Health::read(&context.start)?;
@@ -126,43 +130,43 @@ impl VirtualMachine {
         }
     }
 
-    async fn run_check(&self, context: &Context, line: &str, limit: Duration) -> Result<(), String> {
+    async fn run_check(&self, context: &Context, line: &str, timeout: Duration) -> Result<(), String> {
         if line == GUEST_AGENT {
             let socket = self.directory.join(AGENT);
-            return context.probes().command(&socket, &[r#"{"execute":"guest-ping"}"#], limit).await.map(drop);
+            return context.probes().qmp_command(&socket, &[r#"{"execute":"guest-ping"}"#], timeout).await.map(drop);
         }
-        let words = split_command_line(line).map_err(|error| error.to_string())?;
-        let command = self.command(&words[0], &words[1..], Rc::new(|_, _| {}));
-        short_command::run(context, command, limit).await.map(drop)
+        let argv = split_command_line(line).map_err(|error| error.to_string())?;
+        let command = self.command(&argv[0], &argv[1..], Rc::new(|_, _| {}));
+        short_command::run(context, command, timeout).await.map(drop)
     }
 
-    async fn start(&mut self, context: &Context, more: &[&str]) -> Result<Box<dyn Process>, Failure> {
-        self.last_words = LastWords::default();
-        let lines = self.last_words.listen(context.log_lines());
+    async fn start(&mut self, context: &Context, extra_args: &[&str]) -> Result<Box<dyn Process>, Failure> {
+        self.output_tail = OutputTail::default();
+        let lines = self.output_tail.record(context.log_lines());
         let mut arguments = self.arguments.clone();
-        arguments.extend(more.iter().map(|word| (*word).to_owned()));
+        arguments.extend(extra_args.iter().map(|arg| (*arg).to_owned()));
         context.start_process(self.command(&self.program.display().to_string(), &arguments, lines)).await
     }
 
     async fn run(&mut self, context: &Context) -> Result<(), Failure> {
         let mut process = self.start(context, &[]).await?;
-        let check = async |line: &str, limit| self.run_check(context, line, limit).await;
+        let check = async |line: &str, timeout| self.run_check(context, line, timeout).await;
         match self.health.wait_until_up(context, process.as_mut(), check).await {
             Ok(()) => {
                 self.process = Some(process);
                 Ok(())
             }
-            Err(exit) => Err(ended(process.as_mut(), exit, &self.last_words).await),
+            Err(exit) => Err(exit_failure(process.as_mut(), exit, &self.output_tail).await),
         }
     }
 
     /// QEMU waits for the memory of the machine, and runs nothing (`-S`).
-    async fn wait_for_memory(&mut self, context: &Context) -> Result<(), Failure> {
+    async fn start_incoming(&mut self, context: &Context) -> Result<(), Failure> {
         let mut process = self.start(context, &["-incoming", "defer", "-S"]).await?;
         let socket = self.directory.join(MONITOR);
-        while context.probes().command(&socket, &STATUS, MONITOR_LIMIT).await.is_err() {
-            if let Some(exit) = process.exited_within(LOOK_AGAIN).await {
-                return Err(ended(process.as_mut(), exit, &self.last_words).await);
+        while context.probes().qmp_command(&socket, &STATUS, MONITOR_TIMEOUT).await.is_err() {
+            if let Some(exit) = process.exited_within(POLL_INTERVAL).await {
+                return Err(exit_failure(process.as_mut(), exit, &self.output_tail).await);
             }
         }
         self.process = Some(process);
@@ -170,27 +174,27 @@ impl VirtualMachine {
     }
 
     /// The memory is there, and the source has ended.
-    async fn go_on(&self, context: &Context) -> Result<(), Failure> {
+    async fn resume(&self, context: &Context) -> Result<(), Failure> {
         let socket = self.directory.join(MONITOR);
-        let went_on = match context.probes().command(&socket, &STATUS, MONITOR_LIMIT).await {
+        let resumed = match context.probes().qmp_command(&socket, &STATUS, MONITOR_TIMEOUT).await {
             Ok(status) if !has_status(&status, "paused") => Err(format!("its memory is not whole: {status}")),
-            Ok(_) => context.probes().command(&socket, &GO_ON, MONITOR_LIMIT).await.map(drop),
+            Ok(_) => context.probes().qmp_command(&socket, &RESUME, MONITOR_TIMEOUT).await.map(drop),
             Err(why) => Err(why),
         };
         let failed = |why| format!("the machine came from another node and does not go on: {why}");
-        went_on.map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, failed(why)))
+        resumed.map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, failed(why)))
     }
 
     /// Whether another node has everything of it. QEMU knows: it pauses the machine for the last step, and runs it again if that fails.
     async fn is_handed_over(&mut self, context: &Context) -> bool {
         let socket = self.directory.join(MONITOR);
-        for _ in 0..LOOKS {
-            match context.probes().command(&socket, &STATUS, MONITOR_LIMIT).await {
+        for _ in 0..POLLS_MAX {
+            match context.probes().qmp_command(&socket, &STATUS, MONITOR_TIMEOUT).await {
                 Ok(status) if has_status(&status, "finish-migrate") => {}
                 status => return status.is_ok_and(|status| has_status(&status, "postmigrate")),
             }
             let Some(process) = &mut self.process else { return false };
-            if process.exited_within(LOOK_AGAIN).await.is_some() {
+            if process.exited_within(POLL_INTERVAL).await.is_some() {
                 return false;
             }
         }
@@ -201,13 +205,15 @@ impl VirtualMachine {
     async fn stop(&mut self, context: &Context) {
         let Some(process) = &mut self.process else { return };
         let socket = self.directory.join(MONITOR);
-        if let Err(why) = context.probes().command(&socket, &POWER_BUTTON, MONITOR_LIMIT).await {
-            return context.forced(&format!("it could not be asked to shut down: {why}"));
+        if let Err(why) = context.probes().qmp_command(&socket, &POWER_BUTTON, MONITOR_TIMEOUT).await {
+            return context.report_forced_stop(&format!("it could not be asked to shut down: {why}"));
         }
         let delay_ms = context.start.dword(TERMINATE_DELAY, 180_000);
-        let group_ended = async |patience| process.group_ended(patience).await.then_some(());
-        if context.wait_for_end(Duration::from_millis(delay_ms.into()), group_ended).await.is_none() {
-            context.forced(&format!("it had not shut down {delay_ms} ms after it was asked to ({TERMINATE_DELAY})"));
+        let poll_group = async |timeout| process.wait_for_group(timeout).await.then_some(());
+        if context.wait_for_exit(Duration::from_millis(delay_ms.into()), poll_group).await.is_none() {
+            context.report_forced_stop(&format!(
+                "it had not shut down {delay_ms} ms after it was asked to ({TERMINATE_DELAY})"
+            ));
         }
     }
 
@@ -216,25 +222,25 @@ impl VirtualMachine {
             return Err(Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the machine was not started"));
         };
         if let Some(exit) = process.exited_within(Duration::ZERO).await {
-            return Err(ended(process.as_mut(), exit, &self.last_words).await);
+            return Err(exit_failure(process.as_mut(), exit, &self.output_tail).await);
         }
-        let check = async |line: &str, limit| self.run_check(context, line, limit).await;
-        self.health.ask(context, check).await.map_err(|why| {
+        let check = async |line: &str, timeout| self.run_check(context, line, timeout).await;
+        self.health.run_check(context, check).await.map_err(|why| {
             Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("its health check was not good: {why}"))
         })
     }
 }
 
-fn has_status(answer: &str, status: &str) -> bool {
-    answer.contains(&format!("\"{status}\""))
+fn has_status(reply: &str, status: &str) -> bool {
+    reply.contains(&format!("\"{status}\""))
 }
 
-async fn ended(process: &mut dyn Process, exit: Exit, last_words: &LastWords) -> Failure {
+async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &OutputTail) -> Failure {
     process.output_received().await;
-    let message = match last_words.any() {
+    let message = match output_tail.last_line() {
         _ if exit.success() => "the machine was shut down from inside".to_owned(),
-        said if said.is_empty() => format!("QEMU {exit}"),
-        said => format!("QEMU {exit}: {said}"),
+        line if line.is_empty() => format!("QEMU {exit}"),
+        line => format!("QEMU {exit}: {line}"),
     };
     Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
 }
@@ -287,16 +293,16 @@ impl ResourceType for VirtualMachine {
     }
 
     fn receive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.wait_for_memory(context))
+        Box::pin(self.start_incoming(context))
     }
 
     fn online<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
             if let Some(disk) = &self.disk {
-                context.disks().hold(context, disk).await?;
+                context.disks().acquire(context, disk).await?;
             }
             match self.process {
-                Some(_) => self.go_on(context).await,
+                Some(_) => self.resume(context).await,
                 None => self.run(context).await,
             }
         })
@@ -305,12 +311,12 @@ impl ResourceType for VirtualMachine {
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
             match self.is_handed_over(context).await {
-                true => context.handed_over(),
+                true => context.report_handed_over(),
                 false => self.stop(context).await,
             }
             // A reservation that stays is taken over by the next owner.
             if let Some(disk) = &self.disk
-                && let Err(failure) = context.disks().let_go(context, disk).await
+                && let Err(failure) = context.disks().release(context, disk).await
             {
                 context.log(Stream::Host, &format!("its disk stays reserved: {}", failure.message));
             }
@@ -351,16 +357,16 @@ impl ResourceType for VirtualMachine {
         })
     }
 
-    fn failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
-        let (process, last_words) = (self.process.as_mut()?, &self.last_words);
+    fn watch_failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
+        let (process, output_tail) = (self.process.as_mut()?, &self.output_tail);
         Some(Box::pin(async move {
             let exit = process.exited().await;
-            ended(process.as_mut(), exit, last_words).await
+            exit_failure(process.as_mut(), exit, output_tail).await
         }))
     }
 
-    fn looks_closer(&self) -> bool {
-        self.health.is_checked()
+    fn needs_looks_alive(&self) -> bool {
+        self.health.has_check()
     }
 }
 
@@ -371,12 +377,12 @@ mod tests {
 
     fn machine(properties: &[(&str, &str)]) -> String {
         let properties: Vec<_> = properties.iter().map(|(name, text)| (*name, Value::Sz((*text).into()))).collect();
-        let start = Start::of_test("Virtual Machine", &properties);
+        let start = Start::for_test("Virtual Machine", &properties);
         arguments(&start, Path::new("/run/vm"), "qcow2", "none").unwrap().join(" ")
     }
 
     #[test]
-    fn a_machine_is_the_same_one_on_every_node() {
+    fn qemu_arguments_are_the_same_on_every_node() {
         let line = machine(&[("Image", "/srv/a,b.qcow2")]);
         for part in [
             "-uuid 01010101-0101-0101-0101-010101010101 ",

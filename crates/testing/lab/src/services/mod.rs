@@ -6,7 +6,7 @@ mod service;
 pub use ports::{free_address, free_ports};
 pub use service::Service;
 
-use crate::process::{kill, processes_naming};
+use crate::process::{kill, processes_mentioning};
 use crate::{Lease, settings, wait};
 use rustix::process::Signal;
 use serde_json::Value as Json;
@@ -35,20 +35,20 @@ pub struct Services {
 
 impl Services {
     /// A new cluster of nodes n1, n2, ..., all of them up.
-    pub fn found(program: &Path, dir: &Path, count: u32) -> Services {
-        let mut services = Services::none(program, dir);
+    pub fn bootstrap(program: &Path, dir: &Path, count: u32) -> Services {
+        let mut services = Services::empty(program, dir);
         let addresses: Vec<SocketAddr> = (0..count).map(|_| free_address()).collect();
-        let cluster = settings::of_cluster("tested", &addresses);
+        let cluster = settings::cluster_section("tested", &addresses);
         for (id, address) in (1..).zip(&addresses) {
-            let files = services.make_files(id);
-            let mut text = settings::of_node(id, &files.join("state"), &files.join("quorate.sock"), *address);
+            let files = services.create_files(id);
+            let mut text = settings::node_section(id, &files.join("state"), &files.join("quorate.sock"), *address);
             if id == count {
                 let address = free_address();
                 text.push_str(&format!("client_listen = \"{address}\"\n"));
                 services.client_address = address.to_string();
             }
             std::fs::write(files.join("node.toml"), text + &cluster).expect("the folder can be written");
-            services.take_in(id);
+            services.add_node(id);
         }
         services.wait_all_up();
         services
@@ -64,9 +64,9 @@ impl Services {
 
     /// Services of so many machines that are no nodes yet, without a cluster.
     pub fn unconfigured(program: &Path, dir: &Path, count: u32) -> Services {
-        let mut services = Services::none(program, dir);
+        let mut services = Services::empty(program, dir);
         for id in 1..=count {
-            let files = services.make_files(id);
+            let files = services.create_files(id);
             let mut service = Service::new(program, &files);
             let listen = free_address().to_string();
             let path = |name: &str| files.join(name).to_str().expect("text").to_owned();
@@ -82,7 +82,7 @@ impl Services {
         services
     }
 
-    fn none(program: &Path, dir: &Path) -> Services {
+    fn empty(program: &Path, dir: &Path) -> Services {
         let dir = dir.canonicalize().expect("the folder is there");
         Services {
             dir,
@@ -99,15 +99,15 @@ impl Services {
     }
 
     /// As [`Services::files`], made when it is missing.
-    pub fn make_files(&self, id: u32) -> PathBuf {
+    pub fn create_files(&self, id: u32) -> PathBuf {
         let files = self.files(id);
         std::fs::create_dir_all(files.join("state")).expect("the folder can be written");
         files
     }
 
     /// Takes a node whose `node.toml` is in its folder already, and starts its service.
-    pub fn take_in(&mut self, id: u32) {
-        let service = Service::new(&self.program, &self.make_files(id));
+    pub fn add_node(&mut self, id: u32) {
+        let service = Service::new(&self.program, &self.create_files(id));
         service.start();
         self.nodes.push(service);
     }
@@ -118,8 +118,8 @@ impl Services {
     }
 
     /// SIGKILL to the service of a node, and no other life.
-    pub fn end(&self, id: u32) {
-        self.nodes[id as usize - 1].end();
+    pub fn kill(&self, id: u32) {
+        self.nodes[id as usize - 1].kill();
     }
 
     pub fn socket(&self, id: u32) -> PathBuf {
@@ -129,7 +129,7 @@ impl Services {
     /// Waits until each wanted service is a member in its present life. (What the state says right after a restart may still
     /// be about the lives before.)
     pub fn wait_all_up(&self) {
-        for (id, _) in (1..).zip(&self.nodes).filter(|(_, node)| node.is_wanted()) {
+        for (id, _) in (1..).zip(&self.nodes).filter(|(_, node)| node.is_enabled()) {
             wait::until("the node is up", DEADLINE, || self.is_member(id).then_some(()));
         }
     }
@@ -165,9 +165,9 @@ impl Services {
     /// A command to the service of one node that has to be refused; the error's JSON.
     pub fn refused(&self, id: u32, arguments: &[&str]) -> Json {
         let output = self.run(id, &[&["-o", "json"], arguments].concat());
-        let [said, complained] = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text));
-        assert_eq!(output.status.code(), Some(1), "{arguments:?}: {said}{complained}");
-        serde_json::from_str(&complained).expect("it is JSON")
+        let [stdout, stderr] = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text));
+        assert_eq!(output.status.code(), Some(1), "{arguments:?}: {stdout}{stderr}");
+        serde_json::from_str(&stderr).expect("it is JSON")
     }
 
     /// As [`Services::json`], `None` while it does not succeed.
@@ -191,8 +191,8 @@ impl Services {
 
 impl Drop for Services {
     fn drop(&mut self) {
-        self.nodes.iter().for_each(Service::end);
-        processes_naming(&self.dir).into_iter().for_each(|pid| kill(pid, Signal::KILL));
+        self.nodes.iter().for_each(Service::kill);
+        processes_mentioning(&self.dir).into_iter().for_each(|pid| kill(pid, Signal::KILL));
         if std::thread::panicking() {
             for id in 1..=self.nodes.len() as u32 {
                 let log = self.log(id);

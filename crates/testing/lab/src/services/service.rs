@@ -1,7 +1,7 @@
 //! One node's service.
 
 use super::{DEADLINE, command};
-use crate::process::{kill, processes_naming};
+use crate::process::{kill, processes_mentioning};
 use crate::wait;
 use rustix::process::Signal;
 use std::path::{Path, PathBuf};
@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 
 /// EX_TEMPFAIL: this life is over, and the service wants another (a lease that ran out on a busy machine).
-const START_AGAIN: i32 = 75;
+const EXIT_RESTART: i32 = 75;
 
 /// Runs for as long as it is wanted, in as many lives as it takes.
 pub struct Service {
@@ -21,10 +21,10 @@ pub struct Service {
     pub arguments: Vec<String>,
     /// Added to its environment.
     pub environment: Vec<(String, String)>,
-    wanted: Arc<AtomicBool>,
+    enabled: Arc<AtomicBool>,
     pid: Arc<AtomicU32>,
-    ended: Arc<Mutex<Option<ExitStatus>>>,
-    keeper: Mutex<Option<JoinHandle<()>>>,
+    exit_status: Arc<Mutex<Option<ExitStatus>>>,
+    supervisor: Mutex<Option<JoinHandle<()>>>,
 }
 
 impl Service {
@@ -35,21 +35,21 @@ impl Service {
             program: program.to_owned(),
             arguments: Vec::new(),
             environment: Vec::new(),
-            wanted: Arc::default(),
+            enabled: Arc::default(),
             pid: Arc::default(),
-            ended: Arc::default(),
-            keeper: Mutex::default(),
+            exit_status: Arc::default(),
+            supervisor: Mutex::default(),
         }
     }
 
     pub fn start(&self) {
-        let mut keeper = self.keeper.lock().expect("no thread panics with it");
-        assert!(keeper.as_ref().is_none_or(|keeper| keeper.is_finished()), "it runs already");
-        self.wanted.store(true, Ordering::SeqCst);
-        *self.ended.lock().expect("no thread panics with it") = None;
-        let (wanted, pid, ended) = (self.wanted.clone(), self.pid.clone(), self.ended.clone());
+        let mut supervisor = self.supervisor.lock().expect("no thread panics with it");
+        assert!(supervisor.as_ref().is_none_or(|supervisor| supervisor.is_finished()), "it runs already");
+        self.enabled.store(true, Ordering::SeqCst);
+        *self.exit_status.lock().expect("no thread panics with it") = None;
+        let (enabled, pid, exit_status) = (self.enabled.clone(), self.pid.clone(), self.exit_status.clone());
         let mut command = self.command();
-        *keeper = Some(std::thread::spawn(move || {
+        *supervisor = Some(std::thread::spawn(move || {
             loop {
                 let mut child = command.spawn().expect("the program runs");
                 // Kept open: its end is the service's end, however the test ends.
@@ -57,8 +57,8 @@ impl Service {
                 pid.store(child.id(), Ordering::SeqCst);
                 let status = child.wait().expect("it is our child");
                 pid.store(0, Ordering::SeqCst);
-                if !wanted.load(Ordering::SeqCst) || status.code() != Some(START_AGAIN) {
-                    *ended.lock().expect("no thread panics with it") = Some(status);
+                if !enabled.load(Ordering::SeqCst) || status.code() != Some(EXIT_RESTART) {
+                    *exit_status.lock().expect("no thread panics with it") = Some(status);
                     return;
                 }
             }
@@ -76,8 +76,8 @@ impl Service {
     }
 
     /// How it ended, once it has, for a reason of its own.
-    pub fn has_ended(&self) -> Option<ExitStatus> {
-        *self.ended.lock().expect("no thread panics with it")
+    pub fn exit_status(&self) -> Option<ExitStatus> {
+        *self.exit_status.lock().expect("no thread panics with it")
     }
 
     pub fn pid(&self) -> u32 {
@@ -86,41 +86,41 @@ impl Service {
         })
     }
 
-    pub(super) fn is_wanted(&self) -> bool {
-        self.wanted.load(Ordering::SeqCst)
+    pub(super) fn is_enabled(&self) -> bool {
+        self.enabled.load(Ordering::SeqCst)
     }
 
     /// SIGKILL to the service alone, and no other life. What it ran lets go by itself.
-    pub fn end(&self) {
-        self.signal_until_ended(Signal::KILL);
+    pub fn kill(&self) {
+        self.signal_until_exit(Signal::KILL);
     }
 
     /// SIGKILL to the service and to all it ran, in no certain order.
-    pub fn end_with_everything(&self) {
-        self.wanted.store(false, Ordering::SeqCst);
-        processes_naming(&self.files).into_iter().for_each(|pid| kill(pid, Signal::KILL));
-        self.end();
+    pub fn kill_all(&self) {
+        self.enabled.store(false, Ordering::SeqCst);
+        processes_mentioning(&self.files).into_iter().for_each(|pid| kill(pid, Signal::KILL));
+        self.kill();
     }
 
     /// SIGTERM, and waits until it has stopped in order.
     pub fn stop(&self) -> ExitStatus {
-        self.signal_until_ended(Signal::TERM);
-        self.has_ended().expect("it has ended")
+        self.signal_until_exit(Signal::TERM);
+        self.exit_status().expect("it has ended")
     }
 
-    fn signal_until_ended(&self, signal: Signal) {
-        self.wanted.store(false, Ordering::SeqCst);
-        let Some(keeper) = self.keeper.lock().expect("no thread panics with it").take() else { return };
-        let mut told = 0;
+    fn signal_until_exit(&self, signal: Signal) {
+        self.enabled.store(false, Ordering::SeqCst);
+        let Some(supervisor) = self.supervisor.lock().expect("no thread panics with it").take() else { return };
+        let mut signalled_pid = 0;
         wait::until("the service ends", DEADLINE, || {
             // One that ended for a reason of its own just now may have been started once more.
             let pid = self.pid.load(Ordering::SeqCst);
-            if pid != 0 && pid != told {
+            if pid != 0 && pid != signalled_pid {
                 kill(pid, signal);
-                told = pid;
+                signalled_pid = pid;
             }
-            keeper.is_finished().then_some(())
+            supervisor.is_finished().then_some(())
         });
-        keeper.join().expect("the keeper does not panic");
+        supervisor.join().expect("the keeper does not panic");
     }
 }

@@ -1,14 +1,14 @@
 //! Each fault does what it says, and heals.
 
 use crate::{DEADLINE, echo, is_unanswered, on_client_network, on_heartbeat_network, reaches};
-use lab::{Lab, Node, Which, wait};
+use lab::{Lab, Networks, Node, wait};
 
 fn has_carrier(node: &Node, device: &str) -> bool {
     node.run("ip", &["link", "show", device]).unwrap().contains("LOWER_UP")
 }
 
 /// A lab whose first two nodes answer on both networks.
-fn answering_lab() -> Option<Lab> {
+fn lab_with_echo() -> Option<Lab> {
     let lab = Lab::new_or_skip()?;
     for number in [1, 2] {
         start_echo(&lab, number);
@@ -21,55 +21,55 @@ fn start_echo(lab: &Lab, number: u8) {
     wait::until("the node answers", DEADLINE, || reaches(lab, "n3", on_client_network(number)).then_some(()));
 }
 
-fn becomes(lab: &Lab, from: &str, to: std::net::SocketAddr, reachable: bool) {
+fn wait_for_reachability(lab: &Lab, from: &str, to: std::net::SocketAddr, reachable: bool) {
     wait::until("the network follows", DEADLINE, || (is_unanswered(lab, from, to) != reachable).then_some(()));
 }
 
 #[test]
-fn a_pulled_cable_takes_the_carrier_and_only_that_networks() {
-    let Some(lab) = answering_lab() else { return };
+fn link_down_drops_carrier_on_one_network_only() {
+    let Some(lab) = lab_with_echo() else { return };
     let node = lab.node("n1");
     assert!(has_carrier(node, "eth0") && has_carrier(node, "eth1"));
-    lab.link_down("n1", Which::Client);
+    lab.link_down("n1", Networks::Client);
     wait::until("the carrier is lost", DEADLINE, || (!has_carrier(node, "eth0")).then_some(()));
     assert!(has_carrier(node, "eth1"));
-    becomes(&lab, lab::CLIENT, on_client_network(1), false);
+    wait_for_reachability(&lab, lab::CLIENT, on_client_network(1), false);
     assert!(reaches(&lab, "n2", on_heartbeat_network(1)));
     assert!(reaches(&lab, lab::CLIENT, on_client_network(2)));
-    lab.heal("n1", Which::Client);
-    becomes(&lab, lab::CLIENT, on_client_network(1), true);
+    lab.heal("n1", Networks::Client);
+    wait_for_reachability(&lab, lab::CLIENT, on_client_network(1), true);
     assert!(has_carrier(node, "eth0"));
 }
 
 #[test]
-fn isolation_keeps_the_carrier() {
-    let Some(lab) = answering_lab() else { return };
+fn isolation_keeps_carrier() {
+    let Some(lab) = lab_with_echo() else { return };
     let node = lab.node("n1");
-    lab.isolate("n1", Which::Both);
-    becomes(&lab, lab::CLIENT, on_client_network(1), false);
-    becomes(&lab, "n2", on_heartbeat_network(1), false);
-    becomes(&lab, "n1", on_heartbeat_network(2), false);
+    lab.isolate("n1", Networks::Both);
+    wait_for_reachability(&lab, lab::CLIENT, on_client_network(1), false);
+    wait_for_reachability(&lab, "n2", on_heartbeat_network(1), false);
+    wait_for_reachability(&lab, "n1", on_heartbeat_network(2), false);
     assert!(has_carrier(node, "eth0") && has_carrier(node, "eth1"));
-    lab.heal("n1", Which::Heartbeat);
-    becomes(&lab, "n2", on_heartbeat_network(1), true);
+    lab.heal("n1", Networks::Heartbeat);
+    wait_for_reachability(&lab, "n2", on_heartbeat_network(1), true);
     assert!(is_unanswered(&lab, lab::CLIENT, on_client_network(1)));
-    lab.heal("n1", Which::Both);
-    becomes(&lab, lab::CLIENT, on_client_network(1), true);
+    lab.heal("n1", Networks::Both);
+    wait_for_reachability(&lab, lab::CLIENT, on_client_network(1), true);
 }
 
 #[test]
-fn the_clients_own_cable_can_be_pulled() {
-    let Some(lab) = answering_lab() else { return };
-    lab.link_down(lab::CLIENT, Which::Client);
-    becomes(&lab, lab::CLIENT, on_client_network(1), false);
+fn client_link_can_be_taken_down() {
+    let Some(lab) = lab_with_echo() else { return };
+    lab.link_down(lab::CLIENT, Networks::Client);
+    wait_for_reachability(&lab, lab::CLIENT, on_client_network(1), false);
     assert!(reaches(&lab, "n2", on_client_network(1)));
-    lab.heal(lab::CLIENT, Which::Client);
-    becomes(&lab, lab::CLIENT, on_client_network(1), true);
+    lab.heal(lab::CLIENT, Networks::Client);
+    wait_for_reachability(&lab, lab::CLIENT, on_client_network(1), true);
 }
 
 #[test]
-fn without_power_nothing_is_left_running() {
-    let Some(lab) = answering_lab() else { return };
+fn power_off_kills_all_processes() {
+    let Some(lab) = lab_with_echo() else { return };
     let node = lab.node("n1");
     let before: Vec<u32> = node.processes().iter().map(|process| process.pid).collect();
     assert!(!before.is_empty());
@@ -78,11 +78,11 @@ fn without_power_nothing_is_left_running() {
     for pid in before {
         assert!(!std::path::Path::new(&format!("/proc/{pid}")).exists(), "process {pid} is left");
     }
-    becomes(&lab, "n2", on_heartbeat_network(1), false);
+    wait_for_reachability(&lab, "n2", on_heartbeat_network(1), false);
     lab.power_on("n1");
     assert!(node.processes().is_empty(), "a machine starts with nothing: {:?}", node.processes());
     start_echo(&lab, 1);
-    becomes(&lab, "n2", on_heartbeat_network(1), true);
+    wait_for_reachability(&lab, "n2", on_heartbeat_network(1), true);
     // And once more, at once.
     lab.power_off("n1");
     lab.power_on("n1");
@@ -90,18 +90,18 @@ fn without_power_nothing_is_left_running() {
 }
 
 #[test]
-fn what_is_frozen_is_silent_until_it_thaws() {
-    let Some(lab) = answering_lab() else { return };
-    let frozen = lab.freeze("n1", |process| process.arguments.iter().any(|word| word == "echo"));
+fn frozen_process_is_silent_until_thawed() {
+    let Some(lab) = lab_with_echo() else { return };
+    let frozen = lab.freeze("n1", |process| process.arguments.iter().any(|argument| argument == "echo"));
     assert_eq!(frozen.len(), 1, "{frozen:?}");
-    becomes(&lab, lab::CLIENT, on_client_network(1), false);
+    wait_for_reachability(&lab, lab::CLIENT, on_client_network(1), false);
     assert!(reaches(&lab, lab::CLIENT, on_client_network(2)));
     lab.thaw("n1");
-    becomes(&lab, lab::CLIENT, on_client_network(1), true);
+    wait_for_reachability(&lab, lab::CLIENT, on_client_network(1), true);
 }
 
 #[test]
-fn a_dead_daemon_is_reaped() {
+fn dead_daemon_is_reaped() {
     let Some(lab) = Lab::new_or_skip() else { return };
     let node = lab.node("n1");
     let sleep = node.spawn("sleep", &["sleep", "1000"]);
@@ -113,28 +113,28 @@ fn a_dead_daemon_is_reaped() {
 }
 
 #[test]
-fn lost_packets_are_lost_at_the_rate_that_was_asked() {
-    let Some(lab) = answering_lab() else { return };
+fn packet_loss_matches_configured_rate() {
+    let Some(lab) = lab_with_echo() else { return };
     let probe = lab::Probe::start(&lab, &[on_client_network(1)]).unwrap();
     // All machines know each other before the loss begins: a lost ARP packet would cost a second.
     probe.wait_for_owner(DEADLINE, |_| true).expect("n1 answers");
-    let Some(()) = lab::or_skip(lab.loss(30)) else { return };
+    let Some(()) = lab::or_skip(lab.set_packet_loss(30)) else { return };
     let lossy = lab::monotonic_ns();
     let answered = wait::until("400 requests are sent", DEADLINE, || {
-        let answers = probe.answers().into_iter();
-        let clients = answers.filter(|answer| answer.stream == lab::Stream::Client && answer.sent_ns > lossy);
-        let answered: Vec<u64> = clients.map(|answer| answer.sequence).collect();
+        let responses = probe.responses().into_iter();
+        let clients = responses.filter(|response| response.stream == lab::Stream::Client && response.sent_ns > lossy);
+        let answered: Vec<u64> = clients.map(|response| response.sequence).collect();
         (answered.iter().max()? - answered.iter().min()? >= 400).then_some(answered)
     });
     // A request and its answer both get through in 0.7 x 0.7 of all cases.
-    let asked = answered.iter().max().unwrap() - answered.iter().min().unwrap() + 1;
-    let share = answered.len() as f64 / asked as f64;
-    assert!((0.39..0.59).contains(&share), "{} of {asked} were answered", answered.len());
-    lab.loss(0).unwrap();
+    let sent = answered.iter().max().unwrap() - answered.iter().min().unwrap() + 1;
+    let ratio = answered.len() as f64 / sent as f64;
+    assert!((0.39..0.59).contains(&ratio), "{} of {sent} were answered", answered.len());
+    lab.set_packet_loss(0).unwrap();
     // The last 300 ms, whenever that is: on a busy machine the application has pauses of its own.
     wait::until("nothing is lost any more", DEADLINE, || {
         let now = lab::monotonic_ns();
-        let seen = lab::outage(&probe.answers(), 0, now - 350_000_000, now - 50_000_000);
-        (seen.lost_ms == 0.0).then_some(())
+        let result = lab::outage(&probe.responses(), 0, now - 350_000_000, now - 50_000_000);
+        (result.lost_ms == 0.0).then_some(())
     });
 }

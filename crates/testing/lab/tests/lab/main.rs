@@ -2,7 +2,7 @@
 
 mod faults;
 mod life;
-mod machines;
+mod machine_faults;
 mod probe;
 
 use lab::{Lab, Node, client_address, heartbeat_address};
@@ -41,7 +41,7 @@ pub fn is_unanswered(lab: &Lab, from: &str, to: SocketAddr) -> bool {
 
 /// Asks with the lab's own probe.
 fn is_answered(lab: &Lab, from: &str, to: SocketAddr, deadline: Duration) -> bool {
-    let file = lab.folder().join(format!("reach-{from}-{}", to.ip()));
+    let file = lab.dir().join(format!("reach-{from}-{}", to.ip()));
     let _ = std::fs::remove_file(&file);
     let tool = lab::tool().unwrap();
     let mut command =

@@ -4,18 +4,18 @@
 
 use super::{Invariant, name_of};
 use crate::fact::{Fact, Scene};
-use cluster_state::answers::AnswersKept;
+use cluster_state::dedup::DedupLimits;
 use cluster_state::outcome::Reply;
 use model::{Refusal, RequestId, Win32Code};
 use std::collections::BTreeMap;
 
-type Answer = Result<Reply, Refusal>;
+type Response = Result<Reply, Refusal>;
 
 pub(super) struct AcknowledgedWrites {
     /// How many are remembered with their whole answers.
-    whole: usize,
+    full_responses: usize,
     /// Requests that took effect: at which index, and with which answer.
-    effects: BTreeMap<RequestId, (u64, Answer)>,
+    effects: BTreeMap<RequestId, (u64, Response)>,
     /// How many had taken effect before.
     positions: BTreeMap<RequestId, usize>,
     /// Those that were acknowledged, by index.
@@ -23,38 +23,44 @@ pub(super) struct AcknowledgedWrites {
 }
 
 impl AcknowledgedWrites {
-    pub(super) fn new(kept: AnswersKept) -> AcknowledgedWrites {
+    pub(super) fn new(retention: DedupLimits) -> AcknowledgedWrites {
         let (effects, positions, acknowledged) = Default::default();
-        AcknowledgedWrites { whole: kept.whole, effects, positions, acknowledged }
+        AcknowledgedWrites { full_responses: retention.full_replies, effects, positions, acknowledged }
     }
 
-    fn take_effect(&mut self, index: u64, request: RequestId, reply: &Answer, unchanged: bool) -> Result<(), String> {
+    fn record_effect(
+        &mut self,
+        index: u64,
+        request: RequestId,
+        reply: &Response,
+        unchanged: bool,
+    ) -> Result<(), String> {
         let count = self.effects.len();
         let position = *self.positions.entry(request).or_insert(count);
         if position == count {
             self.effects.insert(request, (index, reply.clone()));
             return Ok(());
         }
-        let (first, answer) = &self.effects[&request];
+        let (first, response) = &self.effects[&request];
         if !unchanged {
             return Err(format!("{request:?} took effect at {first} and, again, at {index}"));
         }
-        let is_recent = count - position <= self.whole;
+        let is_recent = count - position <= self.full_responses;
         // Such an answer is not remembered, and says how long ago the request was made.
-        let was_too_old = answer.as_ref().is_err_and(|refusal| refusal.code == Win32Code::ERROR_TIMEOUT);
-        if answer == reply || (!is_recent || was_too_old) && agree(answer, reply) {
+        let was_too_old = response.as_ref().is_err_and(|refusal| refusal.code == Win32Code::ERROR_TIMEOUT);
+        if response == reply || (!is_recent || was_too_old) && is_consistent(response, reply) {
             return Ok(());
         }
-        Err(format!("{request:?} was answered with {answer:?} at {first} and, again, with {reply:?} at {index}"))
+        Err(format!("{request:?} was answered with {response:?} at {first} and, again, with {reply:?} at {index}"))
     }
 }
 
 /// The second answer is in brief, or says that the first is forgotten.
-fn agree(first: &Answer, again: &Answer) -> bool {
-    match (first, again) {
+fn is_consistent(first: &Response, retried: &Response) -> bool {
+    match (first, retried) {
         (_, Err(refusal)) if refusal.code == Win32Code::ERROR_TIMEOUT => true,
-        (Err(first), Err(again)) => first.code == again.code,
-        (first, again) => first == again,
+        (Err(first), Err(retried)) => first.code == retried.code,
+        (first, retried) => first == retried,
     }
 }
 
@@ -67,17 +73,17 @@ impl Invariant for AcknowledgedWrites {
         match fact {
             Fact::TookEffect { index, entry, outcome, before, after } => {
                 let (Some(request), Some(reply)) = (entry.request, &outcome.reply) else { return Ok(()) };
-                self.take_effect(*index, request, reply, before.hive() == after.hive())
+                self.record_effect(*index, request, reply, before.hive() == after.hive())
             }
             Fact::Acknowledged { node, request, reply, index } => {
-                let Some((effect, answer)) = self.effects.get(request) else {
+                let Some((effect, response)) = self.effects.get(request) else {
                     return Err(format!("{} acknowledged {request:?}, which never took effect", name_of(*node)));
                 };
                 // Who asked again late is told in brief.
-                if effect > index || (answer != *reply && !agree(answer, reply)) {
+                if effect > index || (response != *reply && !is_consistent(response, reply)) {
                     let node = name_of(*node);
                     return Err(format!(
-                        "{node} at {index} acknowledged {request:?} with {reply:?}; it took effect at {effect} with {answer:?}"
+                        "{node} at {index} acknowledged {request:?} with {reply:?}; it took effect at {effect} with {response:?}"
                     ));
                 }
                 self.acknowledged.insert(*effect, *request);
@@ -85,10 +91,10 @@ impl Invariant for AcknowledgedWrites {
             }
             Fact::HasState { node, state, .. } => {
                 let image = state.to_image();
-                let remembered = self.acknowledged.range(..=state.index()).rev().take(self.whole / 8);
+                let remembered = self.acknowledged.range(..=state.index()).rev().take(self.full_responses / 8);
                 for (index, request) in remembered {
-                    let kept = image.answers.get(request).cloned().map(|answer| answer.map_err(Refusal::from));
-                    if kept.as_ref() != self.effects.get(request).map(|(_, answer)| answer) {
+                    let retained = image.replies.get(request).cloned().map(|response| response.map_err(Refusal::from));
+                    if retained.as_ref() != self.effects.get(request).map(|(_, response)| response) {
                         let (node, at) = (name_of(*node), state.index());
                         return Err(format!("{node} at {at} does not remember {request:?}, acknowledged at {index}"));
                     }

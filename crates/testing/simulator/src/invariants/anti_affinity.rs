@@ -44,17 +44,17 @@ impl AntiAffinity {
             return Ok(());
         }
         // What runs stays where it is when it becomes part of another group there (9.27).
-        if matches!(command, LogCommand::Asked(Command::Resource(ResourceCommand::ChangeGroup { .. }))) {
+        if matches!(command, LogCommand::Client(Command::Resource(ResourceCommand::ChangeGroup { .. }))) {
             return Ok(());
         }
-        let asked = matches!(
+        let requested = matches!(
             command,
-            LogCommand::Asked(
+            LogCommand::Client(
                 Command::Group(GroupCommand::Online { .. }) | Command::Resource(ResourceCommand::Online { .. })
             )
         );
         for group in after.config().groups.values() {
-            let Some(node) = came_to(before, after, group.id) else { continue };
+            let Some(node) = newly_placed_on(before, after, group.id) else { continue };
             let ran_here = self.ran.get(&group.id).copied() == after.group_runtime(group.id).map(|group| group.epoch);
             // It waited there for its start, which was decided before: what was changed meanwhile acts at the next one.
             let epoch = |state: &State| state.group_runtime(group.id).map(|group| group.epoch);
@@ -62,7 +62,7 @@ impl AntiAffinity {
                 before.group_runtime(group.id).is_some_and(|group| group.settled) && epoch(before) == epoch(after);
             let stays =
                 (ran_here || decided) && runs_on(after, group.id) == Some(node) && moving_to(after, group.id).is_none();
-            if stays && (!asked || wanted(before, group.id)) {
+            if stays && (!requested || should_be_online(before, group.id)) {
                 continue;
             }
             let shares = |other: &&std::sync::Arc<cluster_state::config::GroupConfig>| {
@@ -70,18 +70,19 @@ impl AntiAffinity {
             };
             let owner = |state: &State, group: GroupId| state.group_runtime(group).map(|group| group.owner);
             // One that arrived in this entry, and went on, was where it was to go.
-            let aim = |group: GroupId| {
+            let destination = |group: GroupId| {
                 before.group_runtime(group).map(|group| group.moving.map_or(group.owner, |moving| moving.to))
             };
             let together = |rival: GroupId| {
                 let leave = |place: &dyn Fn(GroupId) -> Option<NodeId>| {
                     place(rival) == place(group.id) && place(rival) != Some(node)
                 };
-                let both_left = leave(&|group| owner(before, group)) || leave(&aim);
+                let both_left = leave(&|group| owner(before, group)) || leave(&destination);
                 both_left && [owner(after, rival), moving_to(after, rival)].contains(&Some(node))
             };
-            let comes = |rival: GroupId| moving_to(after, rival) == Some(node) && wanted_there(after, rival);
-            let is_there = |rival: GroupId| runs_on(after, rival) == Some(node) || comes(rival);
+            let is_arriving =
+                |rival: GroupId| moving_to(after, rival) == Some(node) && will_run_on_target(after, rival);
+            let is_there = |rival: GroupId| runs_on(after, rival) == Some(node) || is_arriving(rival);
             let mut rivals = after.config().groups.values().filter(shares);
             if let Some(rival) = rivals.find(|rival| is_there(rival.id) && !together(rival.id)) {
                 return Err(format!(
@@ -98,7 +99,7 @@ impl AntiAffinity {
 
 /// Where the group runs, if something of it does.
 fn runs_on(state: &State, group: GroupId) -> Option<NodeId> {
-    let running = state.config().groups.get(&group)?.resources.iter().any(|id| state.has_residue(*id));
+    let running = state.config().groups.get(&group)?.resources.iter().any(|id| state.may_be_running(*id));
     running.then(|| state.group_runtime(group).map(|group| group.owner))?
 }
 
@@ -109,29 +110,29 @@ fn moving_to(state: &State, group: GroupId) -> Option<NodeId> {
 }
 
 /// Whether something of the group was to be online, so that a request only hastens what would have come.
-fn wanted(state: &State, group: GroupId) -> bool {
-    has_resource(state, group, |persistent, asked| asked.unwrap_or(persistent))
+fn should_be_online(state: &State, group: GroupId) -> bool {
+    has_resource(state, group, |persistent, requested| requested.unwrap_or(persistent))
 }
 
 /// Whether something of the group will run where it is being moved: what is online against its persistent state is not started there (10.10).
-fn wanted_there(state: &State, group: GroupId) -> bool {
-    has_resource(state, group, |persistent, asked| persistent && asked != Some(false))
+fn will_run_on_target(state: &State, group: GroupId) -> bool {
+    has_resource(state, group, |persistent, requested| persistent && requested != Some(false))
 }
 
 /// One that nothing holds back, with this persistent state and this state that was asked for.
-fn has_resource(state: &State, group: GroupId, is_it: impl Fn(bool, Option<bool>) -> bool) -> bool {
+fn has_resource(state: &State, group: GroupId, predicate: impl Fn(bool, Option<bool>) -> bool) -> bool {
     let Some(config) = state.config().groups.get(&group) else { return false };
     let resources = config.resources.iter().filter_map(|id| state.config().resources.get(id));
     let mut running = resources.filter_map(|resource| Some((resource, state.resource_runtime(resource.id)?)));
     running.any(|(resource, runtime)| {
         let persistent = resource.persistent_online.unwrap_or(config.persistent_online);
-        is_it(persistent, runtime.asked) && runtime.hold.is_none()
+        predicate(persistent, runtime.requested_online) && runtime.hold.is_none()
     })
 }
 
 /// The node to which the entry decided to bring the group, or on which it started what was not on its way there; its classes are
 /// not new.
-fn came_to(before: &State, after: &State, group: GroupId) -> Option<NodeId> {
+fn newly_placed_on(before: &State, after: &State, group: GroupId) -> Option<NodeId> {
     let classes = |state: &State| state.config().groups.get(&group).map(|group| group.anti_affinity.clone());
     if classes(before) != classes(after) {
         return None;
@@ -146,6 +147,6 @@ fn came_to(before: &State, after: &State, group: GroupId) -> Option<NodeId> {
         return moving.filter(|_| moving_to(before, group) != moving && !drained(after));
     }
     let node = runs_on(after, group)?;
-    let was_on_its_way = before.group_runtime(group).is_some_and(|group| group.moving.is_some()) && !drained(before);
-    (runs_on(before, group) != Some(node) && !was_on_its_way).then_some(node)
+    let was_moving = before.group_runtime(group).is_some_and(|group| group.moving.is_some()) && !drained(before);
+    (runs_on(before, group) != Some(node) && !was_moving).then_some(node)
 }

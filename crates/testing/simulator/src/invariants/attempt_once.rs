@@ -17,7 +17,7 @@ impl Invariant for AttemptOnce {
     }
 
     fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
-        let (known, what, node, resource, attempt) = match fact {
+        let (known, verb, node, resource, attempt) = match fact {
             Fact::StartOrdered { node, resource, attempt, .. } => {
                 (&mut self.ordered, "ordered", node, resource, attempt)
             }
@@ -28,7 +28,7 @@ impl Invariant for AttemptOnce {
             None => Ok(()),
             Some(before) => {
                 let (again, before) = (name_of(*node), name_of(before));
-                Err(format!("attempt {} of {resource:?} was {what} on {before} and now on {again}", attempt.0))
+                Err(format!("attempt {} of {resource:?} was {verb} on {before} and now on {again}", attempt.0))
             }
         }
     }

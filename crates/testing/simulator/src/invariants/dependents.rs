@@ -25,7 +25,7 @@ impl Invariant for Dependents {
             let online = |id: &model::ResourceId| {
                 after.resource_runtime(*id).is_some_and(|provider| provider.state == ResourceState::Online)
             };
-            if !resource.dependencies.satisfied(online) && !held_up(after, resource.id) {
+            if !resource.dependencies.satisfied(online) && !has_running_dependents(after, resource.id) {
                 let (name, state) = (&resource.name, runtime.state);
                 return Err(format!("after entry {index} \"{name}\" is {state} without its providers"));
             }
@@ -34,9 +34,9 @@ impl Invariant for Dependents {
     }
 }
 
-fn held_up(state: &State, provider: model::ResourceId) -> bool {
+fn has_running_dependents(state: &State, provider: model::ResourceId) -> bool {
     let mut resources = state.config().resources.values();
     resources.any(|dependent| {
-        dependent.dependencies.providers().any(|needed| *needed == provider) && state.has_residue(dependent.id)
+        dependent.dependencies.providers().any(|needed| *needed == provider) && state.may_be_running(dependent.id)
     })
 }

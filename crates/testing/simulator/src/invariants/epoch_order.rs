@@ -21,14 +21,14 @@ impl Invariant for EpochOrder {
         "epoch_order"
     }
 
-    fn outlives_history(&self) -> bool {
+    fn survives_forced_quorum(&self) -> bool {
         true
     }
 
     fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
         match fact {
             Fact::TookEffect { entry, before, after, .. } => {
-                if matches!(entry.command, LogCommand::Asked(Command::Resource(ResourceCommand::ChangeGroup { .. }))) {
+                if matches!(entry.command, LogCommand::Client(Command::Resource(ResourceCommand::ChangeGroup { .. }))) {
                     let group = |id: &ResourceId| before.config().resources.get(id).map(|before| before.group);
                     let resources = after.config().resources.values();
                     let moved = resources.filter(|after| group(&after.id) != Some(after.group));

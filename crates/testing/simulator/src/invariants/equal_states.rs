@@ -24,8 +24,8 @@ impl Invariant for EqualStates {
 }
 
 /// The two texts around the first place where they differ.
-fn first_difference(has: &str, should_be: &str) -> String {
-    let same = has.chars().zip(should_be.chars()).take_while(|(a, b)| a == b).count();
+fn first_difference(actual: &str, expected: &str) -> String {
+    let same = actual.chars().zip(expected.chars()).take_while(|(a, b)| a == b).count();
     let around = |text: &str| text.chars().skip(same.saturating_sub(300)).take(400).collect::<String>();
-    format!("it has ...{}..., and should have ...{}...", around(has), around(should_be))
+    format!("it has ...{}..., and should have ...{}...", around(actual), around(expected))
 }

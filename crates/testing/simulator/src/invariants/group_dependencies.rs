@@ -35,13 +35,13 @@ impl Invariant for GroupDependencies {
             if new.provider_wait.is_some() {
                 self.waits.entry(config.id).or_insert(after.time());
             }
-            let began = !runs(before, config.id)
+            let started = !runs(before, config.id)
                 && starts_something(before, after, config)
                 && !(old.started && old.epoch == new.epoch);
-            if began
+            if started
                 && !self.has_waited(config.id, after)
-                && !old.provider_wait.is_some_and(|wait| wait.over)
-                && let Some(provider) = unready(before, after, config)
+                && !old.provider_wait.is_some_and(|wait| wait.timed_out)
+                && let Some(provider) = unready_provider(before, after, config)
             {
                 return Err(format!("entry {index} starts \"{}\" although {provider} is not ready", config.name));
             }
@@ -62,17 +62,17 @@ impl GroupDependencies {
 
 /// A new attempt; what runs already and comes from another group is none.
 fn starts_something(before: &State, after: &State, group: &GroupConfig) -> bool {
-    group.resources.iter().any(|id| !before.has_residue(*id) && after.has_residue(*id))
+    group.resources.iter().any(|id| !before.may_be_running(*id) && after.may_be_running(*id))
 }
 
 fn runs(state: &State, group: GroupId) -> bool {
     let config = state.config().groups.get(&group);
-    config.is_some_and(|config| config.resources.iter().any(|id| state.has_residue(*id)))
+    config.is_some_and(|config| config.resources.iter().any(|id| state.may_be_running(*id)))
 }
 
 /// The first provider that was not ready at any moment of the entry, in words. A queued move may begin in the very entry that brings
 /// a provider online: then a resource of it has changed twice.
-fn unready(before: &State, state: &State, group: &GroupConfig) -> Option<String> {
+fn unready_provider(before: &State, state: &State, group: &GroupConfig) -> Option<String> {
     if group.core {
         return None;
     }
@@ -95,11 +95,11 @@ fn unready(before: &State, state: &State, group: &GroupConfig) -> Option<String>
     let global = sets.values().filter(|set| set.is_global && !is_global);
     direct
         .chain(global)
-        .find(|set| !enough(before, set) && !enough(state, set))
+        .find(|set| !is_set_ready(before, set) && !is_set_ready(state, set))
         .map(|set| format!("the set \"{}\"", set.name))
 }
 
-fn enough(state: &State, set: &GroupSetConfig) -> bool {
+fn is_set_ready(state: &State, set: &GroupSetConfig) -> bool {
     let counts = |id: &&GroupId| match state.group_state(**id) {
         GroupState::Online => true,
         GroupState::Pending | GroupState::PartialOnline => set.startup_setting == DELAY,

@@ -29,7 +29,7 @@ impl Invariant for LeaderCompleteness {
                 }
                 Ok(())
             }
-            Fact::Leads { node, term } => {
+            Fact::BecameLeader { node, term } => {
                 let leader = self.leaders.entry(*term).or_insert(*node);
                 if leader == node {
                     return Ok(());

@@ -21,29 +21,29 @@ impl Invariant for LeaseEndBeforeRemoval {
 
     fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
         match fact {
-            Fact::Leads { term, .. } => {
+            Fact::BecameLeader { term, .. } => {
                 self.latest_term = self.latest_term.max(*term);
                 Ok(())
             }
             // What a leader proposes that has stood still while others elected a later one is not committed any more.
             Fact::RemovalProposed { term, .. } if *term < self.latest_term => Ok(()),
             Fact::RemovalProposed { by, node, incarnation, .. } => {
-                let what = format!("{} proposes the removal of", name_of(*by));
-                nothing_held(scene, *node, *incarnation, &what)?;
-                nothing_runs(scene, *node, *incarnation, &what)
+                let context = format!("{} proposes the removal of", name_of(*by));
+                check_no_lease(scene, *node, *incarnation, &context)?;
+                check_nothing_runs(scene, *node, *incarnation, &context)
             }
             Fact::TookEffect { entry, before, .. } => match &entry.command {
                 LogCommand::Member(MemberCommand::Down { node, incarnation, .. })
                     if before.active_incarnation(*node) == Some(*incarnation) =>
                 {
                     self.removed.insert(*incarnation);
-                    nothing_held(scene, *node, *incarnation, "the removal takes effect of")?;
-                    nothing_runs(scene, *node, *incarnation, "the removal takes effect of")
+                    check_no_lease(scene, *node, *incarnation, "the removal takes effect of")?;
+                    check_nothing_runs(scene, *node, *incarnation, "the removal takes effect of")
                 }
                 LogCommand::Member(MemberCommand::Released { node, incarnation, .. })
                     if before.active_incarnation(*node) == Some(*incarnation) =>
                 {
-                    nothing_runs(scene, *node, *incarnation, "a last word takes effect of")
+                    check_nothing_runs(scene, *node, *incarnation, "a last word takes effect of")
                 }
                 // A join that was repeated for too long: one that holds and runs nothing starts again, under a later leader.
                 LogCommand::Member(MemberCommand::Join { incarnation, .. }) => {
@@ -62,28 +62,28 @@ impl Invariant for LeaseEndBeforeRemoval {
     }
 }
 
-fn nothing_held(scene: &Scene<'_>, node: NodeId, incarnation: Incarnation, what: &str) -> Result<(), String> {
+fn check_no_lease(scene: &Scene<'_>, node: NodeId, incarnation: Incarnation, context: &str) -> Result<(), String> {
     let Some(computer) = scene.computers.get(&node) else { return Ok(()) };
     let boot = computer.boot(scene.now);
     let service = computer.service.as_ref().filter(|service| service.incarnation == incarnation);
-    let of_service = service.and_then(|service| service.machine.lease()).map(|(until, _)| until);
-    let hosts = computer.hosts.values().filter(|host| host.incarnation == incarnation && host.holds(boot));
+    let of_service = service.and_then(|service| service.lease_machine.lease()).map(|(until, _)| until);
+    let hosts = computer.hosts.values().filter(|host| host.incarnation == incarnation && host.holds_lease(boot));
     let until = of_service.into_iter().chain(hosts.filter_map(|host| host.until)).max();
     match until.filter(|until| boot < *until) {
         None => Ok(()),
         Some(until) => {
             let left_ms = until.since_ns(boot) / 1_000_000;
-            Err(format!("{what} {} {incarnation} while it holds its lease for another {left_ms} ms", name_of(node)))
+            Err(format!("{context} {} {incarnation} while it holds its lease for another {left_ms} ms", name_of(node)))
         }
     }
 }
 
-fn nothing_runs(scene: &Scene<'_>, node: NodeId, incarnation: Incarnation, what: &str) -> Result<(), String> {
+fn check_nothing_runs(scene: &Scene<'_>, node: NodeId, incarnation: Incarnation, context: &str) -> Result<(), String> {
     let found = running(scene).find(|(computer, host, ..)| computer.node == node && host.incarnation == incarnation);
     match found {
         None => Ok(()),
         Some((_, _, resource, _)) => {
-            Err(format!("{what} {} {incarnation} while {resource:?} runs there", name_of(node)))
+            Err(format!("{context} {} {incarnation} while {resource:?} runs there", name_of(node)))
         }
     }
 }

@@ -6,7 +6,7 @@ use model::{BootTime, Incarnation};
 use std::collections::BTreeMap;
 
 /// Renewals remembered of each incarnation.
-const SENT_KEPT: usize = 512;
+const SENT_HISTORY_MAX: usize = 512;
 
 #[derive(Default)]
 pub(super) struct LeaseFromSending {
@@ -24,7 +24,7 @@ impl Invariant for LeaseFromSending {
         match fact {
             Fact::Renewed { incarnation, number, sent } => {
                 self.sent.insert((*incarnation, *number), *sent);
-                self.sent.remove(&(*incarnation, number.saturating_sub(SENT_KEPT as u64)));
+                self.sent.remove(&(*incarnation, number.saturating_sub(SENT_HISTORY_MAX as u64)));
                 Ok(())
             }
             Fact::Granted { incarnation, number, lease_ms } => {

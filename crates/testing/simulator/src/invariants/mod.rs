@@ -29,11 +29,11 @@ mod witness_failover;
 mod witness_replaced;
 mod witness_rests;
 
-use crate::computer::Computer;
 use crate::fact::{Fact, Scene};
-use crate::host::{Host, Record};
+use crate::machine::computer::Computer;
+use crate::machine::resource_host::{AttemptRecord, Host};
 use cluster_state::State;
-use cluster_state::answers::AnswersKept;
+use cluster_state::dedup::DedupLimits;
 use cluster_state::runtime::Recovery;
 use model::{NodeId, ResourceId, ResourceState};
 
@@ -43,7 +43,7 @@ trait Invariant {
     fn name(&self) -> &'static str;
     fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String>;
     /// What it knows holds after forced quorum too: applications have seen it.
-    fn outlives_history(&self) -> bool {
+    fn survives_forced_quorum(&self) -> bool {
         false
     }
 }
@@ -52,13 +52,13 @@ pub(crate) struct Invariants(Vec<Box<dyn Invariant>>);
 
 impl Invariants {
     /// `watched`: the only one that counts, if not all do.
-    pub(crate) fn new(kept: AnswersKept, watched: Option<&str>) -> Invariants {
-        let mut invariants = Invariants::all(kept);
+    pub(crate) fn new(retention: DedupLimits, watched: Option<&str>) -> Invariants {
+        let mut invariants = Invariants::all(retention);
         invariants.0.retain(|invariant| watched.is_none_or(|watched| watched == invariant.name()));
         invariants
     }
 
-    fn all(kept: AnswersKept) -> Invariants {
+    fn all(retention: DedupLimits) -> Invariants {
         Invariants(vec![
             Box::new(one_owner::OneOwner::default()),
             Box::new(epoch_order::EpochOrder::default()),
@@ -78,7 +78,7 @@ impl Invariants {
             Box::new(group_dependencies::GroupDependencies::default()),
             Box::new(leader_completeness::LeaderCompleteness::default()),
             Box::new(equal_states::EqualStates),
-            Box::new(acknowledged_writes::AcknowledgedWrites::new(kept)),
+            Box::new(acknowledged_writes::AcknowledgedWrites::new(retention)),
             Box::new(linearizable::Linearizable),
             Box::new(one_witness_record::OneWitnessRecord::default()),
             Box::new(witness_advances::WitnessAdvances::default()),
@@ -89,9 +89,9 @@ impl Invariants {
     }
 
     /// Another history begins.
-    pub(crate) fn start_over(&mut self, kept: AnswersKept, watched: Option<&str>) {
-        let before = std::mem::replace(self, Invariants::new(kept, watched));
-        for (new, before) in self.0.iter_mut().zip(before.0).filter(|(_, before)| before.outlives_history()) {
+    pub(crate) fn reset(&mut self, retention: DedupLimits, watched: Option<&str>) {
+        let before = std::mem::replace(self, Invariants::new(retention, watched));
+        for (new, before) in self.0.iter_mut().zip(before.0).filter(|(_, before)| before.survives_forced_quorum()) {
             *new = before;
         }
     }
@@ -99,7 +99,7 @@ impl Invariants {
     /// The first rule that the fact breaks, and how.
     pub(crate) fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), (&'static str, String)> {
         for invariant in &mut self.0 {
-            invariant.observe(scene, fact).map_err(|what| (invariant.name(), what))?;
+            invariant.observe(scene, fact).map_err(|description| (invariant.name(), description))?;
         }
         Ok(())
     }
@@ -107,7 +107,9 @@ impl Invariants {
 
 /// Every application that runs at this moment. One whose machine stands still does not, nor one that its host is about to kill
 /// because the machine stood still past the end of its lease (leases C6).
-fn running<'a>(scene: &'a Scene<'_>) -> impl Iterator<Item = (&'a Computer, &'a Host, &'a ResourceId, &'a Record)> {
+fn running<'a>(
+    scene: &'a Scene<'_>,
+) -> impl Iterator<Item = (&'a Computer, &'a Host, &'a ResourceId, &'a AttemptRecord)> {
     let now = scene.now;
     scene
         .computers
@@ -128,13 +130,14 @@ fn name_of(node: NodeId) -> String {
 fn may_run(state: &State, id: ResourceId) -> bool {
     let Some(config) = state.config().resources.get(&id) else { return false };
     let Some(runtime) = state.resource_runtime(id) else { return false };
-    let for_good = matches!(runtime.recovery, Recovery::RetryAt(_) | Recovery::Stays | Recovery::AfterMaintenance);
+    let has_failed_permanently =
+        matches!(runtime.recovery, Recovery::RetryAt(_) | Recovery::StayFailed | Recovery::AfterMaintenance);
     let online = |provider: &ResourceId| {
         state.resource_runtime(*provider).is_some_and(|provider| provider.state == ResourceState::Online)
     };
     let owner = state.group_runtime(config.group).map(|group| group.owner);
     let possible = owner.is_some_and(|owner| state.possible_owners(id).contains(&owner));
-    !for_good
+    !has_failed_permanently
         && possible
         && runtime.hold.is_none()
         && state.waiting(config.group).is_none()

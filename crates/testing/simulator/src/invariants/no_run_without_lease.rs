@@ -1,7 +1,7 @@
 //! Leases 8: an application runs only while its host's lease holds, and for the release time after that.
 
 use super::{Invariant, name_of};
-use crate::administrator::SHORTEST_LEASE_MS;
+use crate::actors::administrator::SHORTEST_LEASE_MS;
 use crate::fact::{Fact, Scene};
 use membership::timing::release_ms;
 
@@ -20,7 +20,7 @@ impl Invariant for NoRunWithoutLease {
             let boot = computer.boot(scene.now);
             for host in computer.hosts.values() {
                 // A machine that stood still begins to let go when it goes on.
-                let ended = host.until.unwrap_or_default().max(host.may_know_since);
+                let ended = host.until.unwrap_or_default().max(host.expiry_knowable_at);
                 let Some((resource, record)) = host.alive().next() else { continue };
                 if boot > ended.plus_ms(release_ms(SHORTEST_LEASE_MS)) {
                     let since_ms = boot.since_ns(ended) / 1_000_000;

@@ -17,7 +17,7 @@ impl OneOwner {
         self.changed.get(&resource).copied().unwrap_or(at_start)
     }
 
-    fn note_change(&mut self, state: &cluster_state::State) {
+    fn record_groups(&mut self, state: &cluster_state::State) {
         for resource in state.config().resources.values() {
             self.changed.insert(resource.id, resource.group);
         }
@@ -60,8 +60,8 @@ impl Invariant for OneOwner {
                 Ok(())
             }
             Fact::TookEffect { entry, after, .. } => {
-                if matches!(entry.command, LogCommand::Asked(Command::Resource(ResourceCommand::ChangeGroup { .. }))) {
-                    self.note_change(after);
+                if matches!(entry.command, LogCommand::Client(Command::Resource(ResourceCommand::ChangeGroup { .. }))) {
+                    self.record_groups(after);
                 }
                 Ok(())
             }

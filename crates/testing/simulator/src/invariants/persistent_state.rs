@@ -16,51 +16,51 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct PersistentState {
     /// As asked for; offline from creation. `None` after a request that left the persistent state alone: both may be, as the group
     /// changed its owner meanwhile or not.
-    asked_online: BTreeMap<ResourceId, Option<bool>>,
+    requested_online: BTreeMap<ResourceId, Option<bool>>,
     /// A request that is sent again under its id is answered, not done, again.
-    answered: BTreeSet<u128>,
+    applied_requests: BTreeSet<u128>,
 }
 
 impl PersistentState {
-    fn request(&mut self, before: &State, command: &LogCommand) {
-        let LogCommand::Asked(command) = command else { return };
+    fn record_request(&mut self, before: &State, command: &LogCommand) {
+        let LogCommand::Client(command) = command else { return };
         match command {
-            Command::Group(GroupCommand::Online { group, .. }) => self.ask_group(before, group, true),
+            Command::Group(GroupCommand::Online { group, .. }) => self.request_group(before, group, true),
             Command::Group(GroupCommand::Offline { group, .. } | GroupCommand::Delete { group, force: true, .. }) => {
-                self.ask_group(before, group, false);
+                self.request_group(before, group, false);
             }
             Command::Resource(ResourceCommand::Create { id, .. }) => {
-                self.asked_online.insert(*id, Some(false));
+                self.requested_online.insert(*id, Some(false));
             }
             Command::Resource(ResourceCommand::Online { resource, flags }) => {
-                let lasting = flags & OnlineResourceFlags::DO_NOT_UPDATE_PERSISTENT_STATE.bits() == 0;
+                let is_persistent = flags & OnlineResourceFlags::DO_NOT_UPDATE_PERSISTENT_STATE.bits() == 0;
                 if let Ok(id) = before.resolve_resource(resource) {
-                    self.ask_with_providers(before, id, lasting.then_some(true));
+                    self.request_with_providers(before, id, is_persistent.then_some(true));
                 }
             }
             Command::Resource(ResourceCommand::Offline { resource, flags }) => {
-                let lasting = flags & OfflineResourceFlags::DO_NOT_UPDATE_PERSISTENT_STATE.bits() == 0;
+                let is_persistent = flags & OfflineResourceFlags::DO_NOT_UPDATE_PERSISTENT_STATE.bits() == 0;
                 if let Ok(id) = before.resolve_resource(resource) {
-                    self.asked_online.insert(id, lasting.then_some(false));
+                    self.requested_online.insert(id, is_persistent.then_some(false));
                 }
             }
             _ => {}
         }
     }
 
-    fn ask_group(&mut self, before: &State, group: &str, online: bool) {
+    fn request_group(&mut self, before: &State, group: &str, online: bool) {
         let Ok(id) = before.resolve_group(group) else { return };
         for resource in before.config().groups.get(&id).into_iter().flat_map(|group| &group.resources) {
-            self.asked_online.insert(*resource, Some(online));
+            self.requested_online.insert(*resource, Some(online));
         }
     }
 
-    fn ask_with_providers(&mut self, before: &State, resource: ResourceId, asked: Option<bool>) {
+    fn request_with_providers(&mut self, before: &State, resource: ResourceId, requested: Option<bool>) {
         let mut open = vec![resource];
         let mut seen = BTreeSet::new();
         while let Some(id) = open.pop() {
             if seen.insert(id) {
-                self.asked_online.insert(id, asked);
+                self.requested_online.insert(id, requested);
                 let config = before.config().resources.get(&id);
                 open.extend(config.into_iter().flat_map(|config| config.dependencies.providers()));
             }
@@ -73,13 +73,13 @@ impl PersistentState {
             let Some(resource) = state.config().resources.get(id) else {
                 return Err(format!("{id:?} runs, and was deleted"));
             };
-            if !resource.core && self.asked_online.get(id) == Some(&Some(false)) {
+            if !resource.core && self.requested_online.get(id) == Some(&Some(false)) {
                 return Err(format!("\"{}\" runs, and was asked to be offline", resource.name));
             }
         }
         for resource in state.config().resources.values().filter(|resource| !resource.core) {
-            let asked = self.asked_online.get(&resource.id) == Some(&Some(true));
-            if asked && !running.contains(&resource.id) && may_run(state, resource.id) {
+            let requested = self.requested_online.get(&resource.id) == Some(&Some(true));
+            if requested && !running.contains(&resource.id) && may_run(state, resource.id) {
                 return Err(format!("\"{}\" was asked to be online and does not run", resource.name));
             }
         }
@@ -95,19 +95,19 @@ impl Invariant for PersistentState {
     fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
         match fact {
             Fact::TookEffect { entry, outcome, before, .. } => {
-                let again = entry.request.is_some_and(|request| !self.answered.insert(request.0));
-                let taken = match &outcome.reply {
+                let is_retry = entry.request.is_some_and(|request| !self.applied_requests.insert(request.0));
+                let is_accepted = match &outcome.reply {
                     Some(Ok(_)) => true,
                     // The persistent state of a failed resource is written before that answer.
                     Some(Err(refusal)) => refusal.code == Win32Code::ERROR_RESOURCE_FAILED,
                     None => false,
                 };
-                if taken && !again {
-                    self.request(before, &entry.command);
+                if is_accepted && !is_retry {
+                    self.record_request(before, &entry.command);
                 }
                 Ok(())
             }
-            Fact::AtRest { state } => self.compare(scene, state),
+            Fact::Converged { state } => self.compare(scene, state),
             _ => Ok(()),
         }
     }

@@ -4,7 +4,7 @@ use super::{Invariant, name_of};
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
 use cluster_state::command::{LogCommand, MemberCommand};
-use cluster_state::runtime::waiting::Waiting;
+use cluster_state::runtime::groups::waiting::WaitReason;
 use model::Incarnation;
 use std::collections::BTreeSet;
 
@@ -45,7 +45,7 @@ fn is_down(state: &State) -> bool {
 
 fn check_waits(state: &State) -> Result<(), String> {
     for (id, group) in &state.config().groups {
-        if let Some(Waiting::ForNode { node, until }) = state.waiting(*id) {
+        if let Some(WaitReason::ForNode { node, until }) = state.waiting(*id) {
             let wait_ms = until.since_ms(state.time());
             if wait_ms > LIMIT_MS {
                 return Err(format!("{} waits {wait_ms} ms for {} after a lost lease", group.name, name_of(node)));

@@ -4,9 +4,9 @@
 //! whose application has ended, or Pending on a node that does not get anywhere, breaks this rule.
 
 use super::{Invariant, may_run, running};
-use crate::clock::MS;
-use crate::computer::Computer;
 use crate::fact::{Fact, Scene};
+use crate::machine::clock::MS;
+use crate::machine::computer::Computer;
 use crate::network::Channel;
 use cluster_state::State;
 use model::{GroupId, NodeId, ResourceId, VoterId};
@@ -14,14 +14,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Who does not keep up with the log has some seconds; then lease, margin and release time, and the time limit of a resource that hangs.
 const LIMIT_MS: u64 = 15_000;
-const LOOK_PERIOD: u64 = 100 * MS;
+const CHECK_INTERVAL: u64 = 100 * MS;
 
 #[derive(Default)]
 pub(super) struct RestartedInTime {
-    next_look: u64,
+    next_check_at: u64,
     /// They have been well, and have reached each other, since then.
     majority: Vec<NodeId>,
-    well_since: u64,
+    healthy_since: u64,
     /// Since when, and what the state had made of its group then: as long as that changes, something is being done.
     dead: BTreeMap<ResourceId, (u64, Progress)>,
 }
@@ -35,23 +35,23 @@ impl Invariant for RestartedInTime {
     }
 
     fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
-        if !matches!(fact, Fact::Audit) || scene.now < self.next_look {
+        if !matches!(fact, Fact::Audit) || scene.now < self.next_check_at {
             return Ok(());
         }
-        self.next_look = scene.now + LOOK_PERIOD;
-        self.look_for_majority(scene);
-        self.look_for_dead(scene);
+        self.next_check_at = scene.now + CHECK_INTERVAL;
+        self.update_majority(scene);
+        self.update_dead(scene);
         if self.majority.is_empty() {
             return Ok(());
         }
         for (id, (since, _)) in &self.dead {
-            let waited_ms = (scene.now - self.well_since.max(*since)) / MS;
+            let waited_ms = (scene.now - self.healthy_since.max(*since)) / MS;
             if waited_ms > LIMIT_MS {
                 let name = &scene.state.config().resources[id].name;
-                let called = scene.state.resource_runtime(*id).map(|resource| resource.state.to_string());
-                let (called, well) = (called.unwrap_or_default(), &self.majority);
+                let reported = scene.state.resource_runtime(*id).map(|resource| resource.state.to_string());
+                let (reported, healthy) = (reported.unwrap_or_default(), &self.majority);
                 return Err(format!(
-                    "\"{name}\" has been dead for {waited_ms} ms, in which nodes {well:?} were well, and is called {called}"
+                    "\"{name}\" has been dead for {waited_ms} ms, in which nodes {healthy:?} were well, and is called {reported}"
                 ));
             }
         }
@@ -60,34 +60,34 @@ impl Invariant for RestartedInTime {
 }
 
 impl RestartedInTime {
-    fn look_for_majority(&mut self, scene: &Scene<'_>) {
+    fn update_majority(&mut self, scene: &Scene<'_>) {
         let members = scene.state.config().nodes.len();
         let is_majority = |nodes: &[NodeId]| nodes.len() * 2 > members && can_elect(scene, nodes);
-        let stays = |majority: &[NodeId]| is_majority(majority) && are_well(scene, majority);
-        if stays(&self.majority) {
+        let is_healthy_majority = |majority: &[NodeId]| is_majority(majority) && are_healthy(scene, majority);
+        if is_healthy_majority(&self.majority) {
             return;
         }
-        self.well_since = scene.now;
+        self.healthy_since = scene.now;
         // Those that are well may be out of the reach of others: the first that is in nobody's reach goes.
-        let mut well: Vec<NodeId> = scene.state.config().nodes.keys().copied().collect();
-        well.retain(|node| are_well(scene, &[*node]));
-        while !well.is_empty() && !are_well(scene, &well) {
-            let reached = |node: &NodeId| well.iter().filter(|other| reach(scene, *node, **other)).count();
-            let loneliest = well.iter().copied().min_by_key(reached);
-            well.retain(|node| Some(*node) != loneliest);
+        let mut healthy: Vec<NodeId> = scene.state.config().nodes.keys().copied().collect();
+        healthy.retain(|node| are_healthy(scene, &[*node]));
+        while !healthy.is_empty() && !are_healthy(scene, &healthy) {
+            let reached = |node: &NodeId| healthy.iter().filter(|other| are_connected(scene, *node, **other)).count();
+            let least_connected = healthy.iter().copied().min_by_key(reached);
+            healthy.retain(|node| Some(*node) != least_connected);
         }
-        self.majority = if stays(&well) { well } else { Vec::new() };
+        self.majority = if is_healthy_majority(&healthy) { healthy } else { Vec::new() };
     }
 
-    fn look_for_dead(&mut self, scene: &Scene<'_>) {
+    fn update_dead(&mut self, scene: &Scene<'_>) {
         let alive: BTreeSet<ResourceId> = running(scene).map(|(_, _, id, _)| *id).collect();
         let state = scene.state;
         let dead = state.config().resources.values().filter(|resource| {
             !alive.contains(&resource.id)
-                && is_wanted(state, resource.id)
+                && should_be_online(state, resource.id)
                 && may_run(state, resource.id)
-                && !waits_for_slow(state, resource.group)
-                && self.majority.iter().any(|node| takes(state, *node, resource.group))
+                && !has_slow_pending_resource(state, resource.group)
+                && self.majority.iter().any(|node| can_own(state, *node, resource.group))
         });
         let dead: BTreeMap<ResourceId, Progress> =
             dead.map(|resource| (resource.id, progress(state, resource.id))).collect();
@@ -99,7 +99,7 @@ impl RestartedInTime {
 }
 
 /// It has the group, or may be given it: a paused node is not. Nobody takes a group from a node that hangs to have it run nowhere.
-fn takes(state: &State, node: NodeId, group: GroupId) -> bool {
+fn can_own(state: &State, node: NodeId, group: GroupId) -> bool {
     let owner = state.group_runtime(group).map(|group| group.owner);
     owner == Some(node) || state.unsuitable(group, node).is_none()
 }
@@ -110,46 +110,46 @@ fn can_elect(scene: &Scene<'_>, nodes: &[NodeId]) -> bool {
     let newest = services.map(|service| service.node.status()).max_by_key(|status| status.commit_index);
     let voters = newest.map_or(&[][..], |status| &status.voters.voters);
     // A second vote is with its node, if that has a first one, and a witness with the node that asks, if it has an answer.
-    let is_there = |voter: &&VoterId| match voter.second_of() {
+    let is_available = |voter: &&VoterId| match voter.second_of() {
         Some(holder) => nodes.contains(&holder.node) && voters.contains(&holder),
-        None if voter.is_extra() => scene.quorum_witness.answers(scene.now, **voter),
+        None if voter.is_extra() => scene.quorum_witness.responds(scene.now, **voter),
         None => nodes.contains(&voter.node),
     };
-    let there = voters.iter().filter(is_there).count();
-    there * 2 > voters.len()
+    let available = voters.iter().filter(is_available).count();
+    available * 2 > voters.len()
 }
 
 /// Their services and disks work, and each reaches each. While any service stops in order, it has its own time for that.
-pub(super) fn are_well(scene: &Scene<'_>, nodes: &[NodeId]) -> bool {
+pub(super) fn are_healthy(scene: &Scene<'_>, nodes: &[NodeId]) -> bool {
     let stops = |computer: &Computer| computer.service.as_ref().is_some_and(|service| service.stopping);
-    !scene.network.stormy(scene.now)
+    !scene.network.is_storming(scene.now)
         && !scene.computers.values().any(stops)
-        && nodes.iter().all(|node| scene.computers.get(node).is_some_and(|computer| works(scene.now, computer)))
-        && nodes.iter().all(|node| nodes.iter().all(|other| reach(scene, *node, *other)))
+        && nodes.iter().all(|node| scene.computers.get(node).is_some_and(|computer| is_healthy(scene.now, computer)))
+        && nodes.iter().all(|node| nodes.iter().all(|other| are_connected(scene, *node, *other)))
 }
 
-fn works(now: u64, computer: &Computer) -> bool {
+fn is_healthy(now: u64, computer: &Computer) -> bool {
     computer.service.is_some()
         && !computer.loop_stalled(now)
         && !computer.hosts.keys().any(|host| computer.host_stalled(now, *host))
-        && computer.disk.is_quick(now)
+        && computer.disk.is_healthy(now)
 }
 
-fn reach(scene: &Scene<'_>, one: NodeId, other: NodeId) -> bool {
+fn are_connected(scene: &Scene<'_>, one: NodeId, other: NodeId) -> bool {
     let passes = |channel| scene.network.passes(channel, one, other) && scene.network.passes(channel, other, one);
     passes(Channel::Datagrams) && passes(Channel::Links)
 }
 
-fn is_wanted(state: &State, id: ResourceId) -> bool {
+fn should_be_online(state: &State, id: ResourceId) -> bool {
     let Some(resource) = state.config().resources.get(&id) else { return false };
     let Some(group) = state.config().groups.get(&resource.group) else { return false };
     let persistent = resource.persistent_online.unwrap_or(group.persistent_online);
-    let asked = state.resource_runtime(id).and_then(|resource| resource.asked);
-    asked.unwrap_or(persistent) && !group.deleting
+    let requested = state.resource_runtime(id).and_then(|resource| resource.requested_online);
+    requested.unwrap_or(persistent) && !group.deleting
 }
 
 /// One that starts or stops there may take longer than this rule waits.
-fn waits_for_slow(state: &State, group: GroupId) -> bool {
+fn has_slow_pending_resource(state: &State, group: GroupId) -> bool {
     let is_slow = |id: &ResourceId| {
         let limit_ms = state.config().resources.get(id).map_or(0, |resource| resource.pending_timeout_ms);
         let is_pending = state.resource_runtime(*id).is_some_and(|resource| resource.state.is_pending());

@@ -6,7 +6,8 @@ use super::Invariant;
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
 use cluster_state::command::{Command, GroupCommand, LogCommand, MemberCommand, ResourceCommand};
-use cluster_state::runtime::{MoveCause, Recovery, recovery};
+use cluster_state::runtime::resources::recovery;
+use cluster_state::runtime::{MoveCause, Recovery};
 use model::{ClusterTime, GroupId, ResourceId, ResourceState};
 use std::collections::BTreeMap;
 
@@ -23,26 +24,26 @@ impl Invariant for Thresholds {
 
     fn observe(&mut self, _scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
         let Fact::TookEffect { index, entry, before, after, .. } = fact else { return Ok(()) };
-        let asked = matches!(
+        let requested = matches!(
             entry.command,
-            LogCommand::Asked(
+            LogCommand::Client(
                 Command::Group(GroupCommand::Online { .. } | GroupCommand::Offline { .. } | GroupCommand::Move { .. })
                     | Command::Resource(ResourceCommand::Online { .. } | ResourceCommand::Offline { .. })
             ) | LogCommand::Member(
                 MemberCommand::Down { .. } | MemberCommand::Released { .. } | MemberCommand::Join { .. }
             )
         );
-        self.count_failovers(*index, asked, before, after)?;
-        self.count_restarts(*index, asked, before, after)
+        self.count_failovers(*index, requested, before, after)?;
+        self.count_restarts(*index, requested, before, after)
     }
 }
 
 impl Thresholds {
-    fn count_restarts(&mut self, index: u64, asked: bool, before: &State, after: &State) -> Result<(), String> {
+    fn count_restarts(&mut self, index: u64, requested: bool, before: &State, after: &State) -> Result<(), String> {
         for config in after.config().resources.values() {
             let (id, now) = (config.id, after.time());
             let (Some(old), Some(new)) = (before.resource_runtime(id), after.resource_runtime(id)) else { continue };
-            if asked && old != new || owner_changed(before, after, config.group) {
+            if requested && old != new || owner_changed(before, after, config.group) {
                 self.restarts.remove(&id);
                 continue;
             }
@@ -68,7 +69,7 @@ impl Thresholds {
         Ok(())
     }
 
-    fn count_failovers(&mut self, index: u64, asked: bool, before: &State, after: &State) -> Result<(), String> {
+    fn count_failovers(&mut self, index: u64, requested: bool, before: &State, after: &State) -> Result<(), String> {
         for config in after.config().groups.values() {
             let (id, now) = (config.id, after.time());
             let (Some(old), Some(new)) = (before.group_runtime(id), after.group_runtime(id)) else { continue };
@@ -77,7 +78,7 @@ impl Thresholds {
             };
             // A queued move that begins is a request too, though it was made long before.
             let dequeued = old.queued.is_some() && new.queued.is_none();
-            if (asked || dequeued) && old.failovers.len() > new.failovers.len() {
+            if (requested || dequeued) && old.failovers.len() > new.failovers.len() {
                 self.failovers.remove(&id);
             }
             if dequeued && new.failovers.is_empty() {
@@ -85,8 +86,8 @@ impl Thresholds {
                 self.failovers.remove(&id);
                 continue;
             }
-            let at_once = || old.epoch != new.epoch && failed_over(before, after, &id.to_string());
-            if moving(old) || !(moving(new) || at_once()) {
+            let immediate = || old.epoch != new.epoch && failed_over(before, after, &id.to_string());
+            if moving(old) || !(moving(new) || immediate()) {
                 continue;
             }
             let window_ms = recovery::failover_window_ms(config);
@@ -123,8 +124,8 @@ fn restarts_in_place(before: &State, after: &State, group: GroupId, id: Resource
     let ran = matches!(old.state, ResourceState::Online | ResourceState::OnlinePending) && old.hold.is_none();
     let waits = new.state == ResourceState::Failed && matches!(new.recovery, Recovery::RestartAt(_));
     // Without RestartDelay, or when the wait was over at once.
-    let at_once = new.attempt > old.attempt && new.hold.is_none();
-    ran && (waits || at_once)
+    let immediate = new.attempt > old.attempt && new.hold.is_none();
+    ran && (waits || immediate)
 }
 
 /// Whether the entry's events say that the group failed over: one that had nothing left to stop has no time of moving.

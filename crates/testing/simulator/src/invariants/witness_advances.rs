@@ -1,9 +1,9 @@
 //! Witness 8: while all is well, a free vote is less than a minute behind the log. So a node from an older backup does not get it.
 
 use super::Invariant;
-use super::restarted_in_time::are_well;
-use crate::clock::MS;
+use super::restarted_in_time::are_healthy;
 use crate::fact::{Fact, Scene};
+use crate::machine::clock::MS;
 use consensus::io::WitnessVote;
 use model::NodeId;
 
@@ -22,7 +22,7 @@ impl Invariant for WitnessAdvances {
 
     fn observe(&mut self, scene: &Scene<'_>, fact: &Fact<'_>) -> Result<(), String> {
         match fact {
-            Fact::Leads { .. } => self.missing = None,
+            Fact::BecameLeader { .. } => self.missing = None,
             Fact::Audit if scene.quorum_witness.is_steady => {
                 let Some(free_after) = free_after(scene).filter(|index| *index < scene.state.index()) else {
                     self.missing = None;
@@ -43,9 +43,9 @@ impl Invariant for WitnessAdvances {
 /// Of the witness that votes and answers, while all nodes are well.
 fn free_after(scene: &Scene<'_>) -> Option<u64> {
     let nodes: Vec<NodeId> = scene.state.config().nodes.keys().copied().collect();
-    let service = scene.computers.get(nodes.first()?)?.service.as_ref().filter(|_| are_well(scene, &nodes))?;
+    let service = scene.computers.get(nodes.first()?)?.service.as_ref().filter(|_| are_healthy(scene, &nodes))?;
     let mut voters = service.node.status().voters.voters.iter();
-    let witness = voters.find(|voter| scene.quorum_witness.answers(scene.now, **voter))?;
+    let witness = voters.find(|voter| scene.quorum_witness.responds(scene.now, **voter))?;
     let record = scene.quorum_witness.record(*witness)?;
     match record.vote {
         WitnessVote::Free((_, index)) => Some(index),

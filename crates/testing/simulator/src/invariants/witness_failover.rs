@@ -1,21 +1,21 @@
 //! Witness 1, 12: one healthy node and the witness are a majority. They commit changes and grant leases, whatever is wrong with the other node.
 //! If it is off or frozen, they remove it, and the healthy node keeps its lease however slow the witness is.
 
-use super::restarted_in_time::are_well;
+use super::restarted_in_time::are_healthy;
 use super::{Invariant, name_of};
-use crate::clock::MS;
-use crate::event::Life;
+use crate::event::ServiceId;
 use crate::fact::{Fact, Scene};
-use crate::lasting::Lasting;
+use crate::faults::lasting::LastingFault;
+use crate::machine::clock::MS;
 use consensus::io::WitnessVote;
 use model::NodeId;
 
 /// A node that does not keep up with the log has some seconds; then its lease has to end.
 const LIMIT_MS: u64 = 12_000;
 /// An election and a lease take longer by so many calls to the witness.
-const CALLS: u64 = 10;
+const WITNESS_CALLS: u64 = 10;
 /// What was sent before the fault has arrived by then.
-const UNDER_WAY_MS: u64 = 100;
+const IN_FLIGHT_MS: u64 = 100;
 /// Both nodes have been members for so long, beside a free vote: the leader has measured the witness, and the leases have followed.
 const SETTLED_MS: u64 = 1_000;
 
@@ -26,7 +26,7 @@ pub(super) struct WitnessFailover {
 }
 
 struct Failover {
-    kind: Lasting,
+    kind: LastingFault,
     since: u64,
     until: u64,
     /// The index that was committed shortly after the fault began, when nothing from before it was under way any more.
@@ -34,7 +34,7 @@ struct Failover {
     /// The node that has to be removed.
     dead: Option<NodeId>,
     /// The service that has to keep running.
-    survivor: Option<(NodeId, Life)>,
+    survivor: Option<(NodeId, ServiceId)>,
 }
 
 impl Invariant for WitnessFailover {
@@ -51,7 +51,7 @@ impl Invariant for WitnessFailover {
                 self.failover.take_if(|failover| scene.now >= failover.until);
                 self.failover.as_mut().map_or(Ok(()), |failover| failover.check(scene))
             }
-            Fact::LoneFault { node, kind, until } => {
+            Fact::SingleFault { node, kind, until } => {
                 let settled_ms = SETTLED_MS + 2 * scene.quorum_witness.latency_ms;
                 let is_settled = scene.now > self.settled_since + settled_ms * MS;
                 let is_shared = !scene.quorum_witness.is_hidden_from_a_node;
@@ -64,8 +64,8 @@ impl Invariant for WitnessFailover {
 }
 
 impl Failover {
-    fn new(scene: &Scene<'_>, failed: NodeId, kind: Lasting, until: u64) -> Failover {
-        let is_dead = matches!(kind, Lasting::PowerOff | Lasting::Frozen);
+    fn new(scene: &Scene<'_>, failed: NodeId, kind: LastingFault, until: u64) -> Failover {
+        let is_dead = matches!(kind, LastingFault::PowerOff | LastingFault::Frozen);
         // Beside a fast witness the lease is as short as the administrator has set it.
         let keeps_lease = is_dead && scene.quorum_witness.latency_ms > 0;
         let survivor = scene.computers.values().find(|computer| computer.node != failed && keeps_lease);
@@ -75,16 +75,18 @@ impl Failover {
             until,
             index: scene.state.index(),
             dead: is_dead.then_some(failed),
-            survivor: survivor.map(|computer| (computer.node, computer.life())),
+            survivor: survivor.map(|computer| (computer.node, computer.service_id())),
         }
     }
 
     fn check(&mut self, scene: &Scene<'_>) -> Result<(), String> {
         let (kind, waited_ms) = (self.kind, (scene.now - self.since) / MS);
-        if let Some((node, _)) = self.survivor.filter(|(node, life)| scene.computers[node].life() != *life) {
+        if let Some((node, _)) =
+            self.survivor.filter(|(node, service_id)| scene.computers[node].service_id() != *service_id)
+        {
             return Err(format!("{} has lost its lease {waited_ms} ms after {kind:?} of the other", name_of(node)));
         }
-        if waited_ms < UNDER_WAY_MS {
+        if waited_ms < IN_FLIGHT_MS {
             self.index = scene.state.index();
         }
         let is_removed = self.dead.is_none_or(|dead| scene.state.active_incarnation(dead).is_none());
@@ -93,7 +95,9 @@ impl Failover {
             let grant = computer.service.as_ref().and_then(|service| service.grant);
             grant.is_some_and(|(until, _)| until > computer.boot(scene.now))
         });
-        if waited_ms > LIMIT_MS + CALLS * scene.quorum_witness.latency_ms && !(commits && is_removed && is_served) {
+        if waited_ms > LIMIT_MS + WITNESS_CALLS * scene.quorum_witness.latency_ms
+            && !(commits && is_removed && is_served)
+        {
             return Err(format!("no node goes on with the witness {waited_ms} ms after {kind:?} of one"));
         }
         Ok(())
@@ -105,7 +109,7 @@ fn is_settled(scene: &Scene<'_>) -> bool {
     let nodes: Vec<NodeId> = scene.computers.keys().copied().collect();
     let is_free =
         |voter: &_| scene.quorum_witness.record(*voter).is_some_and(|r| matches!(r.vote, WitnessVote::Free(_)));
-    are_well(scene, &nodes)
+    are_healthy(scene, &nodes)
         && scene.computers.values().all(|computer| {
             computer.service.as_ref().is_some_and(|service| {
                 let voters = &service.node.status().voters.voters;

@@ -2,13 +2,13 @@
 //! remove the witness, and a share that hangs does not delay its successor.
 
 use super::Invariant;
-use crate::clock::MS;
 use crate::fact::{Fact, Scene};
+use crate::machine::clock::MS;
 
 /// The administrator needs up to 9 s to notice, and then sends three commands.
 const LIMIT_MS: u64 = 15_000;
 /// A new witness gets its vote after so many calls.
-const CALLS: u64 = 10;
+const WITNESS_CALLS: u64 = 10;
 
 #[derive(Default)]
 pub(super) struct WitnessReplaced {
@@ -27,11 +27,11 @@ impl Invariant for WitnessReplaced {
         }
         let services = scene.computers.values().filter_map(|computer| computer.service.as_ref());
         let mut voters = services.flat_map(|service| &service.node.status().voters.voters);
-        if voters.any(|voter| scene.quorum_witness.answers(scene.now, *voter)) {
+        if voters.any(|voter| scene.quorum_witness.responds(scene.now, *voter)) {
             self.worked_at = Some(scene.now);
         }
         match self.worked_at.map(|at| (scene.now - at) / MS) {
-            Some(ms) if ms > LIMIT_MS + CALLS * scene.quorum_witness.latency_ms => {
+            Some(ms) if ms > LIMIT_MS + WITNESS_CALLS * scene.quorum_witness.latency_ms => {
                 Err(format!("no witness that answers has had a vote for {ms} ms"))
             }
             _ => Ok(()),

@@ -24,7 +24,7 @@ fn run(seeds: u64, chaos_ms: u64, always: &[Rare]) -> Counts {
             "{}\n\nseed {seed} breaks {}: {}\nreplay: cargo run --release -p simulator -- --seed {seed} --chaos-ms {chaos_ms}{always}",
             last_lines.join("\n"),
             violation.invariant,
-            violation.what
+            violation.description
         );
     }
     assert_eq!(summary.runs, seeds);
@@ -32,13 +32,13 @@ fn run(seeds: u64, chaos_ms: u64, always: &[Rare]) -> Counts {
 }
 
 #[test]
-fn no_rule_is_broken_and_the_cluster_comes_to_rest() {
+fn invariants_hold_for_100_seeds() {
     check_seeds(100);
 }
 
 #[test]
 #[ignore = "slow: ./check full ignored"]
-fn nor_in_three_hundred_seeds() {
+fn invariants_hold_for_300_seeds() {
     check_seeds(300);
 }
 
@@ -53,37 +53,37 @@ fn check_seeds(seeds: u64) {
 
 /// One of two networks, and the witness.
 #[test]
-fn nothing_comes_of_the_loss_of_what_is_not_needed() {
+fn loss_of_redundant_components_is_harmless() {
     let counts = run(QUIET_SEEDS, CHAOS_MS, &[Rare::Quiet, Rare::TwoNetworks, Rare::Witness]);
     assert!(counts.faults > QUIET_SEEDS, "{counts:?}");
 }
 
 /// The runs are long enough for the record to advance, too.
 #[test]
-fn one_node_and_the_witness_go_on_without_the_other() {
+fn one_node_and_witness_survive_the_other_node() {
     let counts = run(QUIET_SEEDS, 2 * simulator::run::CHAOS_MS, &[Rare::WitnessFailover]);
     assert!(counts.removals > QUIET_SEEDS, "{counts:?}");
 }
 
 #[test]
-fn a_share_that_hangs_is_replaced() {
+fn hung_witness_share_is_replaced() {
     run(4, 2 * simulator::run::CHAOS_MS, &[Rare::HungShare]);
 }
 
 #[test]
-fn two_forced_clusters_that_meet_raise_a_health_fault() {
+fn two_forced_clusters_raise_a_health_fault() {
     let counts = run(6, simulator::run::CHAOS_MS, &[Rare::ForcedTwice]);
     assert!(counts.split_brains > 0, "{counts:?}");
 }
 
 #[test]
-fn an_older_host_says_what_to_restart() {
+fn older_host_says_what_to_restart() {
     let counts = run(4, CHAOS_MS, &[Rare::OlderHosts]);
     assert!(counts.unknown_types > 0, "{counts:?}");
 }
 
 #[test]
-fn a_seed_gives_the_same_run_again() {
+fn same_seed_gives_the_same_run() {
     let run = || {
         let mut world = World::new(11, &Conditions::new(6_000, Canary::None), false);
         let outcome = world.run();

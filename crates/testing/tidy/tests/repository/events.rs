@@ -4,7 +4,7 @@ use model::message::EVENTS;
 use std::fmt::Write;
 
 #[test]
-fn the_page_of_events_is_what_the_catalogue_says() {
+fn events_page_is_up_to_date() {
     let mut page = String::from(
         "# Events\n\nMade from `crates/model/src/message/catalogue.rs`; change that, then run `./fix`.\n`quorate events -o json` and `quorate explain` show the \
          number of an event, and `quorate events --explain 100` prints its row.\nNumbers never change. Events that were recorded at functional level 1 have \
@@ -17,6 +17,6 @@ fn the_page_of_events_is_what_the_catalogue_says() {
     if std::env::var_os("UPDATE_DOCS").is_some() {
         std::fs::write(&path, &page).expect("the page can be written");
     }
-    let is_same = std::fs::read_to_string(&path).is_ok_and(|kept| kept == page);
+    let is_same = std::fs::read_to_string(&path).is_ok_and(|stored| stored == page);
     assert!(is_same, "docs/events.md is not what the catalogue says: run ./fix");
 }

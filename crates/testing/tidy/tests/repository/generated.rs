@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-fn files(folder: &Path) -> BTreeMap<String, String> {
-    let Ok(entries) = std::fs::read_dir(folder) else { return BTreeMap::new() };
+fn files(directory: &Path) -> BTreeMap<String, String> {
+    let Ok(entries) = std::fs::read_dir(directory) else { return BTreeMap::new() };
     let files = entries.map(|entry| entry.expect("it can be listed"));
     files
         .map(|file| {
@@ -15,19 +15,19 @@ fn files(folder: &Path) -> BTreeMap<String, String> {
 }
 
 #[test]
-fn generated_code_is_what_the_schemas_say() {
+fn generated_code_is_up_to_date() {
     let crates = tidy::root().join("crates");
     for schemas in proto_build::ALL {
-        let made = tempfile::tempdir().expect("a folder");
-        proto_build::generate(&crates, schemas, made.path()).expect("the schemas can be compiled");
-        let (made, kept) = (files(made.path()), crates.join(schemas.package).join("src/generated"));
+        let generated = tempfile::tempdir().expect("a folder");
+        proto_build::generate(&crates, schemas, generated.path()).expect("the schemas can be compiled");
+        let (generated, checked_in) = (files(generated.path()), crates.join(schemas.package).join("src/generated"));
         if std::env::var_os("UPDATE_DOCS").is_some() {
-            drop(std::fs::remove_dir_all(&kept));
-            std::fs::create_dir_all(&kept).expect("the folder can be made");
-            for (name, text) in &made {
-                std::fs::write(kept.join(name), text).expect("the file can be written");
+            drop(std::fs::remove_dir_all(&checked_in));
+            std::fs::create_dir_all(&checked_in).expect("the folder can be made");
+            for (name, text) in &generated {
+                std::fs::write(checked_in.join(name), text).expect("the file can be written");
             }
         }
-        assert!(files(&kept) == made, "{} is not what its schemas say: run ./fix", kept.display());
+        assert!(files(&checked_in) == generated, "{} is not what its schemas say: run ./fix", checked_in.display());
     }
 }

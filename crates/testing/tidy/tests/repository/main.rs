@@ -1,11 +1,11 @@
 //! Checks on the repository itself.
 
-mod edges;
+mod dependencies;
+mod documentation;
 mod events;
 mod generated;
-mod maps;
+mod naming;
 mod properties;
 mod resource_types;
 mod size;
-mod tests;
-mod words;
+mod test_rules;

@@ -15,7 +15,7 @@ fn every_table() -> impl Iterator<Item = (&'static str, &'static [Property])> {
 }
 
 #[test]
-fn every_row_is_sound() {
+fn property_definitions_are_valid() {
     for (owner, table) in every_table() {
         let folded: Vec<_> = table.iter().map(|property| fold::fold(property.name)).collect();
         let mut sorted = folded.clone();
@@ -28,7 +28,7 @@ fn every_row_is_sound() {
             assert_eq!(default.type_name(), property.syntax.value_type_name(), "{owner} {name}");
             assert!(
                 !property.meaning.is_empty()
-                    && (1..=u32::from(model::level::THIS_PROGRAM.highest.level)).contains(&property.level),
+                    && (1..=u32::from(model::level::SUPPORTED_VERSIONS.highest.level)).contains(&property.level),
                 "{owner} {name}"
             );
             let settable = Property { access: Access::ReadWrite, ..*property };
@@ -42,7 +42,7 @@ fn every_row_is_sound() {
 }
 
 #[test]
-fn tables_are_in_the_order_of_their_names() {
+fn property_tables_are_sorted_by_name() {
     for (owner, table) in every_table() {
         let names: Vec<String> = table.iter().map(|property| property.name.to_lowercase()).collect();
         assert!(names.is_sorted(), "{owner}");
@@ -50,7 +50,7 @@ fn tables_are_in_the_order_of_their_names() {
 }
 
 #[test]
-fn the_page_of_properties_is_what_the_tables_say() {
+fn properties_page_is_up_to_date() {
     let mut page = String::from(
         "# Properties\n\nMade from the tables in `crates/model/src/property/` and `crates/resources/resource-types/src/types/`; change those, then run `./fix`. The same tables check \
          values and make\nthe help of `quorate ... set`. Set one with `quorate group set NAME Property=value`.\n",

@@ -5,7 +5,7 @@ use resource_types::BUILT_IN_TYPES;
 const TYPES: &str = "crates/resources/resource-types/src/types";
 
 #[test]
-fn every_file_of_a_type_has_its_row() {
+fn every_type_file_has_a_table_row() {
     let rows = std::fs::read_to_string(tidy::root().join(TYPES).join("mod.rs")).expect("the table is there");
     for entry in std::fs::read_dir(tidy::root().join(TYPES)).expect("the folder is there") {
         let path = entry.expect("a file").path();
@@ -17,9 +17,9 @@ fn every_file_of_a_type_has_its_row() {
 /// The code below `src`, without its tests, which type what users type.
 fn product_sources() -> Vec<(String, String)> {
     let sources = tidy::rust_sources().into_iter().map(|path| tidy::read(&path));
-    let of_product =
+    let product =
         sources.filter(|(name, _)| name.contains("/src/") && !name.ends_with("/tests.rs") && !name.contains("/tests/"));
-    of_product
+    product
         .map(|(name, text)| (name, text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default().to_owned()))
         .collect()
 }
@@ -33,7 +33,7 @@ fn files_with<'a>(sources: &'a [(String, String)], literal: &str) -> Vec<&'a str
 
 /// Clients name types, as users do. Whatever decides or runs something takes the name from the file of the type.
 #[test]
-fn a_type_is_known_nowhere_else() {
+fn type_names_appear_only_in_their_own_file() {
     const CLIENTS: &[&str] = &[
         "bench/",
         "crates/client/",
@@ -42,16 +42,16 @@ fn a_type_is_known_nowhere_else() {
         "crates/quorate/",
         "crates/testing/simulator/",
     ];
-    let (of_clients, of_cluster): (Vec<_>, Vec<_>) =
+    let (client_sources, cluster_sources): (Vec<_>, Vec<_>) =
         product_sources().into_iter().partition(|(name, _)| CLIENTS.iter().any(|client| name.starts_with(client)));
     for built_in in BUILT_IN_TYPES {
         for literal in [built_in.name, built_in.implementation] {
-            let files = files_with(&of_cluster, literal);
+            let files = files_with(&cluster_sources, literal);
             assert!(matches!(files[..], [one] if one.starts_with(TYPES)), "{literal} is in {files:?}");
         }
         let literal = format!("\"{}\"", built_in.implementation);
         let files: Vec<_> =
-            of_clients.iter().filter(|(_, text)| text.contains(&literal)).map(|(name, _)| name).collect();
+            client_sources.iter().filter(|(_, text)| text.contains(&literal)).map(|(name, _)| name).collect();
         assert!(files.is_empty(), "{literal} is in {files:?}");
     }
 }

@@ -5,11 +5,11 @@ const FUNCTION_LINES_MAX: usize = 70;
 
 /// Tables that grow with what they list.
 const TABLES: &[&str] =
-    &["crates/model/src/code.rs", "crates/model/src/message/catalogue.rs", "crates/model/src/message/sentences.rs"];
+    &["crates/model/src/code.rs", "crates/model/src/message/catalogue.rs", "crates/model/src/message/table.rs"];
 
 #[test]
 fn files_and_functions_stay_short() {
-    let mut wrong = Vec::new();
+    let mut errors = Vec::new();
     for path in tidy::rust_sources() {
         let (file, text) = tidy::read(&path);
         if TABLES.contains(&file.as_str()) || file.contains("/property/tables") {
@@ -17,21 +17,21 @@ fn files_and_functions_stay_short() {
         }
         let lines: Vec<&str> = text.lines().collect();
         if lines.len() > FILE_LINES_MAX {
-            wrong.push(format!("{file} has {} lines, more than {FILE_LINES_MAX}", lines.len()));
+            errors.push(format!("{file} has {} lines, more than {FILE_LINES_MAX}", lines.len()));
         }
         for (start, length) in functions(&lines) {
             if length > FUNCTION_LINES_MAX {
-                wrong.push(format!("{file}:{start}: a function of {length} lines, more than {FUNCTION_LINES_MAX}"));
+                errors.push(format!("{file}:{start}: a function of {length} lines, more than {FUNCTION_LINES_MAX}"));
             }
         }
     }
     for path in tidy::files_below("crates", "js") {
         let (file, text) = tidy::read(&path);
         if text.lines().count() > FILE_LINES_MAX {
-            wrong.push(format!("{file} has more than {FILE_LINES_MAX} lines"));
+            errors.push(format!("{file} has more than {FILE_LINES_MAX} lines"));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
 }
 
 /// Where functions start (from 1) and how many lines they take. Formatted code closes a function at the indentation of its `fn`.

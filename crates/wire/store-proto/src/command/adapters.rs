@@ -40,9 +40,9 @@ fn subnet_to_wire(subnet: &Subnet) -> wire::Subnet {
 
 /// Refuses an address of another length, and a prefix that is longer than its address.
 fn subnet_from_wire(subnet: wire::Subnet) -> Result<Subnet, DecodeError> {
-    let four = <[u8; 4]>::try_from(&subnet.address[..]).map(IpAddr::from).ok();
-    let sixteen = <[u8; 16]>::try_from(&subnet.address[..]).map(IpAddr::from).ok();
-    let address = four.or(sixteen).ok_or(DecodeError::Invalid("subnet.address"))?;
+    let v4 = <[u8; 4]>::try_from(&subnet.address[..]).map(IpAddr::from).ok();
+    let v6 = <[u8; 16]>::try_from(&subnet.address[..]).map(IpAddr::from).ok();
+    let address = v4.or(v6).ok_or(DecodeError::Invalid("subnet.address"))?;
     let bits = if address.is_ipv4() { 32 } else { 128 };
     let prefix = u8::try_from(subnet.prefix).ok().filter(|prefix| *prefix <= bits);
     Ok(Subnet { address, prefix: prefix.ok_or(DecodeError::Invalid("subnet.prefix"))? })

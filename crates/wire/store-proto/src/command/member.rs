@@ -54,13 +54,13 @@ pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
         MemberCommand::Adapters { node, incarnation, adapters } => {
             Wire::Adapters(Adapters { node: node.0, incarnation: incarnation.0, adapters: adapters_to_wire(adapters) })
         }
-        MemberCommand::Unreached { node, incarnation, interfaces } => {
+        MemberCommand::UnreachableInterfaces { node, incarnation, interfaces } => {
             Wire::Unreached(unreached_to_wire(*node, *incarnation, interfaces))
         }
-        MemberCommand::SwitchedOff { node, incarnation } => {
+        MemberCommand::PoweredOff { node, incarnation } => {
             Wire::SwitchedOff(SwitchedOff { node: node.0, incarnation: incarnation.map(|incarnation| incarnation.0) })
         }
-        MemberCommand::RanBeside { node, incarnation, resource, service } => {
+        MemberCommand::RanOutsideCluster { node, incarnation, resource, service } => {
             Wire::RanBeside(ran_beside_to_wire(*node, *incarnation, *resource, service))
         }
         MemberCommand::Described { node, incarnation, description } => {
@@ -158,14 +158,14 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, Decode
         Wire::HandOver(HandOver { node, incarnation, number, lease_ms }) => {
             MemberCommand::HandOver { node: NodeId(node), incarnation: Incarnation(incarnation), number, lease_ms }
         }
-        Wire::HandedOver(said) => MemberCommand::HandedOver {
-            node: NodeId(said.node),
-            incarnation: Incarnation(said.incarnation),
-            number: said.number,
-            version: said.version,
+        Wire::HandedOver(report) => MemberCommand::HandedOver {
+            node: NodeId(report.node),
+            incarnation: Incarnation(report.incarnation),
+            number: report.number,
+            version: report.version,
             versions: VersionRange {
-                lowest: version_from_wire(said.lowest_version),
-                highest: version_from_wire(said.highest_version),
+                lowest: version_from_wire(report.lowest_version),
+                highest: version_from_wire(report.highest_version),
             },
         },
         Wire::Stopping(Stopping { node, incarnation }) => {
@@ -176,23 +176,23 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, Decode
             incarnation: Incarnation(incarnation),
             adapters: adapters_from_wire(adapters)?,
         },
-        Wire::Unreached(Unreached { node, incarnation, interfaces }) => MemberCommand::Unreached {
+        Wire::Unreached(Unreached { node, incarnation, interfaces }) => MemberCommand::UnreachableInterfaces {
             node: NodeId(node),
             incarnation: Incarnation(incarnation),
             interfaces: decode_all(interfaces, |id| Ok(NetInterfaceId(decode_guid(&id, "unreached.interfaces")?)))?,
         },
         Wire::SwitchedOff(SwitchedOff { node, incarnation }) => {
-            MemberCommand::SwitchedOff { node: NodeId(node), incarnation: incarnation.map(Incarnation) }
+            MemberCommand::PoweredOff { node: NodeId(node), incarnation: incarnation.map(Incarnation) }
         }
-        Wire::RanBeside(said) => ran_beside_from_wire(said)?,
-        Wire::Described(said) => described_from_wire(said)?,
-        Wire::MemoryCopied(said) => memory_copied_from_wire(said)?,
-        Wire::MissingVolumes(said) => missing_volumes_from_wire(said)?,
+        Wire::RanBeside(report) => ran_beside_from_wire(report)?,
+        Wire::Described(report) => described_from_wire(report)?,
+        Wire::MemoryCopied(report) => memory_copied_from_wire(report)?,
+        Wire::MissingVolumes(report) => missing_volumes_from_wire(report)?,
         Wire::Evict(node) => MemberCommand::Evict { node },
         Wire::WitnessLatencyMs(ms) => MemberCommand::WitnessLatency { ms },
         Wire::Compare(Compare {}) => MemberCommand::Compare,
-        Wire::Digest(said) => digest_from_wire(said),
-        asked => return asked_from_wire(asked),
+        Wire::Digest(report) => digest_from_wire(report),
+        request => return client_command_from_wire(request),
     }))
 }
 
@@ -211,9 +211,9 @@ fn missing_volumes_to_wire(node: NodeId, incarnation: Incarnation, missing: &[(R
     MissingVolumes { node: node.0, incarnation: incarnation.0, missing }
 }
 
-fn missing_volumes_from_wire(said: MissingVolumes) -> Result<MemberCommand, DecodeError> {
-    let (node, incarnation) = (NodeId(said.node), Incarnation(said.incarnation));
-    Ok(MemberCommand::MissingVolumes { node, incarnation, missing: missing_from_wire(said.missing)? })
+fn missing_volumes_from_wire(report: MissingVolumes) -> Result<MemberCommand, DecodeError> {
+    let (node, incarnation) = (NodeId(report.node), Incarnation(report.incarnation));
+    Ok(MemberCommand::MissingVolumes { node, incarnation, missing: missing_from_wire(report.missing)? })
 }
 
 fn ran_beside_to_wire(node: NodeId, incarnation: Incarnation, resource: ResourceId, service: &str) -> RanBeside {
@@ -221,10 +221,10 @@ fn ran_beside_to_wire(node: NodeId, incarnation: Incarnation, resource: Resource
     RanBeside { node: node.0, incarnation: incarnation.0, resource, service }
 }
 
-fn ran_beside_from_wire(said: RanBeside) -> Result<MemberCommand, DecodeError> {
-    let resource = ResourceId(decode_guid(&said.resource, "ran_beside.resource")?);
-    let (node, incarnation) = (NodeId(said.node), Incarnation(said.incarnation));
-    Ok(MemberCommand::RanBeside { node, incarnation, resource, service: said.service })
+fn ran_beside_from_wire(report: RanBeside) -> Result<MemberCommand, DecodeError> {
+    let resource = ResourceId(decode_guid(&report.resource, "ran_beside.resource")?);
+    let (node, incarnation) = (NodeId(report.node), Incarnation(report.incarnation));
+    Ok(MemberCommand::RanOutsideCluster { node, incarnation, resource, service: report.service })
 }
 
 fn memory_copied_to_wire(
@@ -238,13 +238,13 @@ fn memory_copied_to_wire(
     MemoryCopied { node: node.0, incarnation: incarnation.0, resource, attempt: attempt.0, problem }
 }
 
-fn memory_copied_from_wire(said: MemoryCopied) -> Result<MemberCommand, DecodeError> {
+fn memory_copied_from_wire(report: MemoryCopied) -> Result<MemberCommand, DecodeError> {
     Ok(MemberCommand::MemoryCopied {
-        node: NodeId(said.node),
-        incarnation: Incarnation(said.incarnation),
-        resource: ResourceId(decode_guid(&said.resource, "memory_copied.resource")?),
-        attempt: Attempt(said.attempt),
-        problem: said.problem,
+        node: NodeId(report.node),
+        incarnation: Incarnation(report.incarnation),
+        resource: ResourceId(decode_guid(&report.resource, "memory_copied.resource")?),
+        attempt: Attempt(report.attempt),
+        problem: report.problem,
     })
 }
 
@@ -253,43 +253,47 @@ fn digest_to_wire(node: NodeId, incarnation: Incarnation, index: u64, digest: &D
     WireDigest { node: node.0, incarnation: incarnation.0, index, version, parts }
 }
 
-fn digest_from_wire(said: WireDigest) -> MemberCommand {
-    let (node, incarnation) = (NodeId(said.node), Incarnation(said.incarnation));
-    let digest = Digest { version: said.version, parts: said.parts };
-    MemberCommand::Digest { node, incarnation, index: said.index, digest }
+fn digest_from_wire(report: WireDigest) -> MemberCommand {
+    let (node, incarnation) = (NodeId(report.node), Incarnation(report.incarnation));
+    let digest = Digest { version: report.version, parts: report.parts };
+    MemberCommand::Digest { node, incarnation, index: report.index, digest }
 }
 
-fn described_to_wire(node: NodeId, incarnation: Incarnation, said: &Description) -> Described {
+fn described_to_wire(node: NodeId, incarnation: Incarnation, description: &Description) -> Described {
     let named =
         |(name, value): &(String, _)| wire::NamedValue { name: name.clone(), value: Some(value_to_wire(value)) };
     Described {
         node: node.0,
         incarnation: incarnation.0,
-        resource: encode_guid(said.resource.0),
-        attempt: said.attempt.0,
-        text: said.text.clone(),
-        code: said.code,
-        properties: said.facts.iter().map(named).collect(),
+        resource: encode_guid(description.resource.0),
+        attempt: description.attempt.0,
+        text: description.text.clone(),
+        code: description.code,
+        properties: description.properties.iter().map(named).collect(),
     }
 }
 
-fn described_from_wire(said: Described) -> Result<MemberCommand, DecodeError> {
-    let facts = decode_all(said.properties, |named| {
+fn described_from_wire(report: Described) -> Result<MemberCommand, DecodeError> {
+    let facts = decode_all(report.properties, |named| {
         Ok((named.name, value_from_wire(required(named.value, "described.properties")?)?))
     });
     let description = Description {
-        resource: ResourceId(decode_guid(&said.resource, "described.resource")?),
-        attempt: Attempt(said.attempt),
-        text: said.text,
-        code: said.code,
-        facts: facts?,
+        resource: ResourceId(decode_guid(&report.resource, "described.resource")?),
+        attempt: Attempt(report.attempt),
+        text: report.text,
+        code: report.code,
+        properties: facts?,
     };
-    Ok(MemberCommand::Described { node: NodeId(said.node), incarnation: Incarnation(said.incarnation), description })
+    Ok(MemberCommand::Described {
+        node: NodeId(report.node),
+        incarnation: Incarnation(report.incarnation),
+        description,
+    })
 }
 
-fn asked_from_wire(asked: Wire) -> Result<LogCommand, DecodeError> {
-    let asked = wire::command::Command::Node(wire::NodeCommand { command: Some(asked) });
-    proto::command_from_wire(wire::Command { command: Some(asked) }).map(LogCommand::Asked)
+fn client_command_from_wire(request: Wire) -> Result<LogCommand, DecodeError> {
+    let request = wire::command::Command::Node(wire::NodeCommand { command: Some(request) });
+    proto::command_from_wire(wire::Command { command: Some(request) }).map(LogCommand::Client)
 }
 
 fn down_cause_to_wire(cause: DownCause) -> wire::DownCause {

@@ -33,7 +33,7 @@ pub fn encode_entry(entry: &Entry) -> Bytes {
         zone_offset_s: entry.zone_offset_s,
         request_id: entry.request.map(request_id_to_wire),
         reason: reason_to_wire(entry.reason.as_ref()),
-        asked_ms_ago: entry.asked_ms_ago,
+        asked_ms_ago: entry.request_age_ms,
         account,
         machine,
         command: Some(command_to_wire(&entry.command)),
@@ -48,7 +48,7 @@ pub fn decode_entry(bytes: &[u8]) -> Result<Entry, DecodeError> {
         wall: WallTime(wire.wall_ms),
         zone_offset_s: wire.zone_offset_s,
         request: wire.request_id.map(|id| request_id_from_wire(&id)).transpose()?,
-        asked_ms_ago: wire.asked_ms_ago,
+        request_age_ms: wire.asked_ms_ago,
         reason: Reason::new(&wire.reason),
         requester: Requester::from_parts(wire.account, wire.machine),
         command: command_from_wire(required(wire.command, "entry.command")?)?,
@@ -57,8 +57,8 @@ pub fn decode_entry(bytes: &[u8]) -> Result<Entry, DecodeError> {
 
 pub fn command_to_wire(command: &LogCommand) -> wire::Command {
     use wire::command::Command as Wire;
-    let said = match command {
-        LogCommand::Asked(command) => return proto::command_to_wire(command),
+    let encoded = match command {
+        LogCommand::Client(command) => return proto::command_to_wire(command),
         LogCommand::Form(form) => Wire::Form(form_to_wire(form)),
         LogCommand::Member(command) => Wire::Node(member::to_wire(command)),
         LogCommand::Reports(reports) => Wire::Reports(reports::to_wire(reports)),
@@ -69,7 +69,7 @@ pub fn command_to_wire(command: &LogCommand) -> wire::Command {
             Wire::Planned(Box::new(wire::Planned { next_event: *next_event, command }))
         }
     };
-    wire::Command { command: Some(said) }
+    wire::Command { command: Some(encoded) }
 }
 
 pub fn command_from_wire(command: wire::Command) -> Result<LogCommand, DecodeError> {
@@ -84,7 +84,7 @@ pub fn command_from_wire(command: wire::Command) -> Result<LogCommand, DecodeErr
             let command = *required(planned.command, "planned.command")?;
             LogCommand::Planned { next_event: planned.next_event, command: proto::command_from_wire(command)? }
         }
-        asked => LogCommand::Asked(proto::command_from_wire(wire::Command { command: Some(asked) })?),
+        request => LogCommand::Client(proto::command_from_wire(wire::Command { command: Some(request) })?),
     })
 }
 

@@ -1,6 +1,6 @@
 //! Every command survives the wire exactly, and nothing that is not a command is taken for one.
 
-mod facts;
+mod service_commands;
 
 use super::*;
 use cluster_state::command::*;
@@ -231,7 +231,7 @@ fn member() -> impl Strategy<Value = LogCommand> {
         (node_id(), incarnation(), any::<u32>(), any::<u64>())
             .prop_map(|(node, incarnation, number, lease_ms)| HandOver { node, incarnation, number, lease_ms }),
         (node_id(), incarnation(), any::<u32>(), text()).prop_map(|(node, incarnation, number, version)| HandedOver {
-            versions: model::level::THIS_PROGRAM,
+            versions: model::level::SUPPORTED_VERSIONS,
             node,
             incarnation,
             number,
@@ -243,14 +243,15 @@ fn member() -> impl Strategy<Value = LogCommand> {
             incarnation,
             adapters
         }),
-        (node_id(), incarnation(), resource_id(), text())
-            .prop_map(|(node, incarnation, resource, service)| RanBeside { node, incarnation, resource, service }),
+        (node_id(), incarnation(), resource_id(), text()).prop_map(|(node, incarnation, resource, service)| {
+            RanOutsideCluster { node, incarnation, resource, service }
+        }),
         (node_id(), incarnation(), description()).prop_map(|(node, incarnation, description)| Described {
             node,
             incarnation,
             description
         }),
-        facts::memory_copied(),
+        service_commands::memory_copied(),
         (node_id(), incarnation(), vec((resource_id(), text()), 0..3))
             .prop_map(|(node, incarnation, missing)| MissingVolumes { node, incarnation, missing }),
         text().prop_map(|node| Evict { node }),
@@ -441,11 +442,11 @@ fn report() -> impl Strategy<Value = ResourceReport> {
         any::<bool>().prop_map(|gone| ReportStatus::Failed { gone }),
         Just(ReportStatus::Gone),
     ];
-    let said = prop_oneof![
+    let status_and_file = prop_oneof![
         status.prop_map(|status| (status, None)),
         saved_file().prop_map(|file| (ReportStatus::Saved, Some(file.into()))),
     ];
-    (resource_id(), any::<(u64, u64, u64)>(), said, any::<u32>(), text(), any::<(u32, u32)>()).prop_map(
+    (resource_id(), any::<(u64, u64, u64)>(), status_and_file, any::<u32>(), text(), any::<(u32, u32)>()).prop_map(
         |(resource, (epoch, attempt, sequence), (status, file), code, message, (seen_ms, started_ms))| ResourceReport {
             resource,
             epoch: Epoch(epoch),
@@ -467,7 +468,7 @@ fn reports() -> impl Strategy<Value = LogCommand> {
 
 fn transaction() -> impl Strategy<Value = LogCommand> {
     let step = prop_oneof![group(), resource(), affinity()].prop_map(|step| match step {
-        LogCommand::Asked(command) => command,
+        LogCommand::Client(command) => command,
         other => panic!("{other:?} is not asked for"),
     });
     (vec(step, 0..4), option::of(any::<u64>()))
@@ -503,12 +504,12 @@ fn entry() -> impl Strategy<Value = Entry> {
     let why = any::<String>().prop_map(|text| Reason::new(&text));
     let who = any::<(String, String)>().prop_map(|(account, machine)| Requester::from_parts(account, machine));
     (any::<u64>(), any::<u64>(), any::<i32>(), (request, any::<u64>()), (why, who), command()).prop_map(
-        |(time, wall, zone_offset_s, (request, asked_ms_ago), (reason, requester), command)| Entry {
+        |(time, wall, zone_offset_s, (request, request_age_ms), (reason, requester), command)| Entry {
             time: ClusterTime(time),
             wall: WallTime(wall),
             zone_offset_s,
             request,
-            asked_ms_ago,
+            request_age_ms,
             reason,
             requester,
             command,
@@ -520,12 +521,12 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
-    fn every_entry_survives_the_wire(entry in entry()) {
+    fn entries_round_trip(entry in entry()) {
         prop_assert_eq!(decode_entry(&encode_entry(&entry)), Ok(entry));
     }
 
     #[test]
-    fn damaged_entries_are_decoded_without_panic(entry in entry(), at in any::<prop::sample::Index>(), with: u8) {
+    fn corrupt_entries_do_not_panic(entry in entry(), at in any::<prop::sample::Index>(), with: u8) {
         let mut bytes = encode_entry(&entry).to_vec();
         let at = at.index(bytes.len());
         bytes[at] ^= with;
@@ -535,7 +536,7 @@ proptest! {
 }
 
 #[test]
-fn what_is_missing_or_unknown_is_an_error() {
+fn missing_or_unknown_fields_are_rejected() {
     assert_eq!(decode_entry(&[]), Err(DecodeError::Missing("entry.command")));
     let entry = |command: Option<wire::command::Command>| {
         wire::Entry { time_ms: 1, wall_ms: 2, command: Some(wire::Command { command }), ..wire::Entry::default() }
@@ -555,7 +556,7 @@ fn what_is_missing_or_unknown_is_an_error() {
 }
 
 #[test]
-fn ids_of_a_wrong_length_are_refused() {
+fn ids_of_wrong_length_are_rejected() {
     for length in [0, 15, 17] {
         let wire = wire::Entry {
             request_id: Some(vec![1; length].into()),
@@ -571,7 +572,7 @@ fn ids_of_a_wrong_length_are_refused() {
 }
 
 #[test]
-fn addresses_of_a_wrong_length_are_refused() {
+fn addresses_of_wrong_length_are_rejected() {
     let adapters = |address: &[u8], prefix| {
         let subnet = wire::Subnet { address: Bytes::copy_from_slice(address), prefix };
         adapters_from_wire(vec![wire::Adapter { addresses: vec![subnet], ..wire::Adapter::default() }])
@@ -583,8 +584,14 @@ fn addresses_of_a_wrong_length_are_refused() {
 }
 
 fn description() -> impl Strategy<Value = Description> {
-    let facts = vec((text(), value()), 0..3);
-    (resource_id(), any::<u64>(), text(), any::<u32>(), facts).prop_map(|(resource, attempt, text, code, facts)| {
-        Description { resource, attempt: Attempt(attempt), text, code, facts }
-    })
+    let properties = vec((text(), value()), 0..3);
+    (resource_id(), any::<u64>(), text(), any::<u32>(), properties).prop_map(
+        |(resource, attempt, text, code, properties)| Description {
+            resource,
+            attempt: Attempt(attempt),
+            text,
+            code,
+            properties,
+        },
+    )
 }

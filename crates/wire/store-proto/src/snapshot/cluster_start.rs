@@ -31,7 +31,7 @@ pub(super) fn starting_to_wire(starting: Starting) -> wire::Starting {
         StartStage::ForNode => Stage::ForNode(wire::Empty {}),
         StartStage::ForTurn => Stage::ForTurn(wire::Empty {}),
         StartStage::Delayed(until) => Stage::DelayedUntilMs(until.0),
-        StartStage::Begun => Stage::Begun(wire::Empty {}),
+        StartStage::InProgress => Stage::Begun(wire::Empty {}),
     };
     wire::Starting { level: starting.level, stage: Some(stage) }
 }
@@ -41,7 +41,7 @@ pub(super) fn starting_from_wire(starting: wire::Starting) -> Result<Starting, D
         Stage::ForNode(wire::Empty {}) => StartStage::ForNode,
         Stage::ForTurn(wire::Empty {}) => StartStage::ForTurn,
         Stage::DelayedUntilMs(at) => StartStage::Delayed(ClusterTime(at)),
-        Stage::Begun(wire::Empty {}) => StartStage::Begun,
+        Stage::Begun(wire::Empty {}) => StartStage::InProgress,
     };
     Ok(Starting { level: starting.level, stage })
 }

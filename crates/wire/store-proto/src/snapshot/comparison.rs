@@ -1,9 +1,9 @@
 //! A state in numbers, made of the records of its snapshot, and the comparison that it is for.
 
 use super::{Record, wire, write_records};
-use api::keys::{self, Object, Place};
+use api::keys::{self, Object, PathKind};
 use cluster_state::StateImage;
-use cluster_state::runtime::comparison::{PARTS, part_of};
+use cluster_state::runtime::cluster::comparison::{PARTS, part_of};
 use cluster_state::runtime::{Comparison, Digest};
 use model::{GroupId, GroupSetId, Guid, NodeId, ResourceId};
 use proto::error::decode_guid;
@@ -38,8 +38,8 @@ pub fn digest(image: &StateImage) -> Vec<u32> {
 }
 
 fn part_of_key(path: &str) -> usize {
-    match keys::place(path) {
-        Place::Object { class, key } | Place::Parameters { class, key } | Place::Below { class, key } => {
+    match keys::classify_path(path) {
+        PathKind::Object { class, key } | PathKind::Parameters { class, key } | PathKind::Below { class, key } => {
             part_of(&model::hive::join(class, key))
         }
         _ => 0,
@@ -60,7 +60,7 @@ pub(super) fn to_wire(comparison: &Comparison) -> wire::Comparison {
 }
 
 pub(super) fn from_wire(comparison: wire::Comparison) -> Comparison {
-    let digest = |said: wire::Digest| (NodeId(said.node), Digest { version: said.version, parts: said.parts });
+    let digest = |item: wire::Digest| (NodeId(item.node), Digest { version: item.version, parts: item.parts });
     Comparison {
         index: comparison.index,
         digests: comparison.digests.into_iter().map(digest).collect(),

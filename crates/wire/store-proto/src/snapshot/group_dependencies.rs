@@ -35,7 +35,7 @@ pub(super) fn wait_to_wire(wait: &ProviderWait) -> wire::ProviderWait {
         since_ms: wait.since.0,
         provider: Some(provider),
         until_ms: wait.until.map(|until| until.0),
-        over: wait.over,
+        over: wait.timed_out,
     }
 }
 
@@ -45,5 +45,5 @@ pub(super) fn wait_from_wire(wait: wire::ProviderWait) -> Result<ProviderWait, D
         WireProvider::Set(id) => Provider::Set(GroupSetId(decode_guid(&id, "provider_wait.set")?)),
     };
     let until = wait.until_ms.map(ClusterTime);
-    Ok(ProviderWait { since: ClusterTime(wait.since_ms), provider, until, over: wait.over })
+    Ok(ProviderWait { since: ClusterTime(wait.since_ms), provider, until, timed_out: wait.over })
 }

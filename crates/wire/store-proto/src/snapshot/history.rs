@@ -1,8 +1,8 @@
 //! Events, answered requests, and changes of the configuration.
 
-use super::sentence::{message_from_wire, message_to_wire};
+use super::message::{message_from_wire, message_to_wire};
 use super::wire;
-use cluster_state::answers::Period;
+use cluster_state::dedup::Period;
 use cluster_state::outcome::{Event, Level, Reply, Subject};
 use cluster_state::runtime::Phase;
 use model::{ClusterTime, Guid, Message, NodeId, Reason, Refused, RequestId, Requester, WallTime, Win32Code};
@@ -28,7 +28,7 @@ pub(super) struct History {
 }
 
 impl History {
-    pub(super) fn take_outcomes(&mut self, wire: wire::Outcomes) -> Result<(), DecodeError> {
+    pub(super) fn add_outcomes(&mut self, wire: wire::Outcomes) -> Result<(), DecodeError> {
         if let Some(since) = wire.since_ms {
             self.periods.push(Period { since: ClusterTime(since), outcomes: Default::default() });
         }

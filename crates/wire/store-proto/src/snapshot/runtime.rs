@@ -2,11 +2,11 @@
 
 use super::group_dependencies::{wait_from_wire, wait_to_wire};
 use super::history::{phase_from_wire, phase_to_wire};
-use super::sentence::{message_from_wire, message_to_wire};
+use super::message::{message_from_wire, message_to_wire};
 use super::{cluster_start, moves, wire};
 use crate::command::{adapters_from_wire, adapters_to_wire, missing_from_wire, missing_to_wire};
 use cluster_state::runtime::{
-    GroupRuntime, Hold, LastMove, NodeRuntime, OwnLease, Pace, Recovery, Remains, ResourceRuntime,
+    Durations, GroupRuntime, HandOverLease, Hold, LastMove, LeftoverWait, NodeRuntime, Recovery, ResourceRuntime,
 };
 use model::{
     Attempt, ClusterTime, Epoch, GroupId, GroupState, Incarnation, NetInterfaceId, NodeId, NodeState, ResourceId,
@@ -24,9 +24,9 @@ pub(super) fn node_to_wire(id: NodeId, node: &NodeRuntime) -> wire::Node {
         release_key: node.release_key.clone(),
         version: node.version.clone(),
         pid: node.pid,
-        own_lease: node.own_lease.map(|OwnLease { number, present_ms, longest_ms, until }| wire::OwnLease {
+        own_lease: node.hand_over_lease.map(|HandOverLease { number, current_ms, longest_ms, until }| wire::OwnLease {
             number,
-            present_ms,
+            present_ms: current_ms,
             longest_ms,
             until_ms: until.0,
         }),
@@ -34,10 +34,10 @@ pub(super) fn node_to_wire(id: NodeId, node: &NodeRuntime) -> wire::Node {
         avoid_placement: node.avoid_placement,
         stopping: node.stopping,
         shut_down: node.shut_down,
-        unclean_ms: node.unclean.iter().map(|at| at.0).collect(),
+        unclean_ms: node.unclean_exits.iter().map(|at| at.0).collect(),
         quarantine: node.quarantine.map(moves::quarantine_to_wire),
         adapters: node.adapters.as_deref().map(|adapters| wire::Adapters { adapters: adapters_to_wire(adapters) }),
-        unreached: node.unreached.iter().map(|interface| encode_guid(interface.0)).collect(),
+        unreached: node.unreachable_interfaces.iter().map(|interface| encode_guid(interface.0)).collect(),
         missing_volumes: missing_to_wire(node.missing_volumes.iter()),
     }
 }
@@ -50,9 +50,9 @@ pub(super) fn node_from_wire(node: wire::Node) -> Result<(NodeId, NodeRuntime), 
         release_key: node.release_key,
         version: node.version,
         pid: node.pid,
-        own_lease: node.own_lease.map(|own| OwnLease {
+        hand_over_lease: node.own_lease.map(|own| HandOverLease {
             number: own.number,
-            present_ms: own.present_ms,
+            current_ms: own.present_ms,
             longest_ms: own.longest_ms,
             until: ClusterTime(own.until_ms),
         }),
@@ -60,12 +60,14 @@ pub(super) fn node_from_wire(node: wire::Node) -> Result<(NodeId, NodeRuntime), 
         avoid_placement: node.avoid_placement,
         stopping: node.stopping,
         shut_down: node.shut_down,
-        unclean: node.unclean_ms.into_iter().map(ClusterTime).collect(),
+        unclean_exits: node.unclean_ms.into_iter().map(ClusterTime).collect(),
         quarantine: node.quarantine.map(moves::quarantine_from_wire),
         adapters: node.adapters.map(|adapters| adapters_from_wire(adapters.adapters)).transpose()?,
-        unreached: decode_all(node.unreached, |id| Ok(NetInterfaceId(decode_guid(&id, "node.unreached")?)))?
-            .into_iter()
-            .collect(),
+        unreachable_interfaces: decode_all(node.unreached, |id| {
+            Ok(NetInterfaceId(decode_guid(&id, "node.unreached")?))
+        })?
+        .into_iter()
+        .collect(),
         missing_volumes: missing_from_wire(node.missing_volumes)?.into_iter().collect(),
     };
     Ok((NodeId(node.id), runtime))
@@ -80,7 +82,7 @@ pub(super) fn group_to_wire(id: GroupId, group: &GroupRuntime) -> wire::Group {
         parked: group.parked,
         started: group.started,
         provider_wait: group.provider_wait.as_ref().map(wait_to_wire),
-        remains: group.remains.map(|Remains { node, until, mounted }| wire::Remains {
+        remains: group.leftover_wait.map(|LeftoverWait { node, until, mounted }| wire::Remains {
             node: node.0,
             until_ms: until.map(|at| at.0),
             mounted,
@@ -93,7 +95,7 @@ pub(super) fn group_to_wire(id: GroupId, group: &GroupRuntime) -> wire::Group {
         failovers_ms: group.failovers.iter().map(|at| at.0).collect(),
         state: group.state.number(),
         state_sequence: group.state_sequence,
-        course: group.course.iter().map(|(phase, at)| phase_to_wire(*phase, at.0)).collect(),
+        course: group.phase_times.iter().map(|(phase, at)| phase_to_wire(*phase, at.0)).collect(),
         arrival: group.arrival.map(moves::arrival_to_wire),
         queued: group.queued.map(moves::queued_to_wire),
         drained_from: group.drained_from.map(|node| node.0),
@@ -112,7 +114,7 @@ pub(super) fn group_from_wire(group: wire::Group) -> Result<(GroupId, GroupRunti
         parked: group.parked,
         started: group.started,
         provider_wait: group.provider_wait.map(wait_from_wire).transpose()?,
-        remains: group.remains.map(|wire::Remains { node, until_ms, mounted }| Remains {
+        leftover_wait: group.remains.map(|wire::Remains { node, until_ms, mounted }| LeftoverWait {
             node: NodeId(node),
             until: until_ms.map(ClusterTime),
             mounted,
@@ -125,7 +127,7 @@ pub(super) fn group_from_wire(group: wire::Group) -> Result<(GroupId, GroupRunti
         failovers: group.failovers_ms.into_iter().map(ClusterTime).collect(),
         state: GroupState::from_number(group.state).ok_or(DecodeError::Invalid("group.state"))?,
         state_sequence: group.state_sequence,
-        course: course.collect::<Result<_, _>>()?,
+        phase_times: course.collect::<Result<_, _>>()?,
         arrival: group.arrival.map(moves::arrival_from_wire),
         queued: group.queued.map(moves::queued_from_wire),
         drained_from: group.drained_from.map(NodeId),
@@ -146,7 +148,7 @@ pub(super) fn resource_to_wire(id: ResourceId, resource: &ResourceRuntime) -> wi
         state_sequence: resource.state_sequence,
         attempt: resource.attempt.0,
         epoch: resource.epoch.0,
-        residue: resource.residue,
+        residue: resource.may_be_running,
         terminating: resource.terminating,
         report_sequence: resource.report_sequence,
         checkpoint: resource.checkpoint,
@@ -157,13 +159,13 @@ pub(super) fn resource_to_wire(id: ResourceId, resource: &ResourceRuntime) -> wi
         status_code: resource.status_code,
         status_text,
         status_said,
-        asked: resource.asked,
+        asked: resource.requested_online,
         locked: resource.locked,
         force_stop: resource.force_stop,
         state_changed_wall_ms: resource.state_changed.0,
-        pending_since_ms: resource.pace.pending_since.0,
-        start_ms: resource.pace.start_ms,
-        stop_ms: resource.pace.stop_ms,
+        pending_since_ms: resource.durations.pending_since.0,
+        start_ms: resource.durations.start_ms,
+        stop_ms: resource.durations.stop_ms,
     }
 }
 
@@ -175,7 +177,7 @@ pub(super) fn resource_from_wire(resource: wire::Resource) -> Result<(ResourceId
         state_sequence: resource.state_sequence,
         attempt: Attempt(resource.attempt),
         epoch: Epoch(resource.epoch),
-        residue: resource.residue,
+        may_be_running: resource.residue,
         terminating: resource.terminating,
         report_sequence: resource.report_sequence,
         checkpoint: resource.checkpoint,
@@ -185,11 +187,11 @@ pub(super) fn resource_from_wire(resource: wire::Resource) -> Result<(ResourceId
         hold: hold_from_wire(resource.hold)?,
         status_code: resource.status_code,
         status_text: Some(status_text).filter(|text| !text.is_empty()),
-        asked: resource.asked,
+        requested_online: resource.asked,
         locked: resource.locked,
         force_stop: resource.force_stop,
         state_changed: WallTime(resource.state_changed_wall_ms),
-        pace: Pace {
+        durations: Durations {
             pending_since: ClusterTime(resource.pending_since_ms),
             start_ms: resource.start_ms,
             stop_ms: resource.stop_ms,
@@ -203,7 +205,7 @@ fn recovery_to_wire(recovery: Recovery) -> WireRecovery {
         Recovery::Free => WireRecovery::Free(wire::Empty {}),
         Recovery::RestartAt(at) => WireRecovery::RestartAtMs(at.0),
         Recovery::RetryAt(at) => WireRecovery::RetryAtMs(at.0),
-        Recovery::Stays => WireRecovery::Stays(wire::Empty {}),
+        Recovery::StayFailed => WireRecovery::Stays(wire::Empty {}),
         Recovery::AfterMaintenance => WireRecovery::AfterMaintenance(wire::Empty {}),
     }
 }
@@ -213,7 +215,7 @@ fn recovery_from_wire(recovery: WireRecovery) -> Recovery {
         WireRecovery::Free(wire::Empty {}) => Recovery::Free,
         WireRecovery::RestartAtMs(at) => Recovery::RestartAt(ClusterTime(at)),
         WireRecovery::RetryAtMs(at) => Recovery::RetryAt(ClusterTime(at)),
-        WireRecovery::Stays(wire::Empty {}) => Recovery::Stays,
+        WireRecovery::Stays(wire::Empty {}) => Recovery::StayFailed,
         WireRecovery::AfterMaintenance(wire::Empty {}) => Recovery::AfterMaintenance,
     }
 }

@@ -1,18 +1,18 @@
 use super::*;
 use cluster_state::State;
-use cluster_state::answers::Period;
 use cluster_state::command::{Adapter, PropertyScope};
+use cluster_state::dedup::Period;
 use cluster_state::outcome::{Event, Level, ObjectKind, Reply, Subject};
 use cluster_state::runtime::{
-    Arrival, Drain, DrainStatus, Failback, GroupRuntime, GroupSetRuntime, Hold, LastMove, Migration, MigrationStage,
-    MoveCause, Moving, NodeRuntime, OwnLease, Pace, Phase, Preemption, Provider, ProviderWait, Quarantine, QueuedMove,
-    Readiness, Recovery, Remains, ResourceRuntime, Runtime, StartStage, Starting, Startup,
+    Arrival, Drain, DrainStatus, Durations, Failback, GroupRuntime, GroupSetRuntime, HandOverLease, Hold, LastMove,
+    LeftoverWait, Migration, MigrationStage, MoveCause, Moving, NodeRuntime, Phase, Preemption, Provider, ProviderWait,
+    Quarantine, QueuedMove, Readiness, Recovery, ResourceRuntime, Runtime, StartStage, Starting, Startup,
 };
 use model::flags::{DrainFlags, MoveFlags};
-use model::message::{Counted, Named, ObjectId, Sentence};
+use model::message::{CountUnit, MessageKind, NamedObject, ObjectId};
 use model::{
-    Attempt, Epoch, Fact, GroupId, GroupSetId, GroupState, Guid, Hive, Incarnation, Message, NetInterfaceId, NodeId,
-    NodeState, Reason, Refused, RequestId, Requester, ResourceId, ResourceState, Value, Win32Code, say,
+    Attempt, Epoch, GroupId, GroupSetId, GroupState, Guid, Hive, Incarnation, Message, MessageArg, NetInterfaceId,
+    NodeId, NodeState, Reason, Refused, RequestId, Requester, ResourceId, ResourceState, Value, Win32Code, message,
 };
 use proto::history::{Change, ChangedObject, ChangedValue, Fate};
 
@@ -27,7 +27,7 @@ fn resource(state: ResourceState, recovery: Recovery, hold: Option<Hold>) -> Arc
         state_changed: WallTime(1_700_000_000_003),
         attempt: Attempt(3),
         epoch: Epoch(2),
-        residue: true,
+        may_be_running: true,
         terminating: true,
         report_sequence: 9,
         checkpoint: 4,
@@ -35,23 +35,23 @@ fn resource(state: ResourceState, recovery: Recovery, hold: Option<Hold>) -> Arc
         restarts: [ClusterTime(1), ClusterTime(2)].into_iter().collect(),
         recovery,
         hold,
-        asked: Some(false),
+        requested_online: Some(false),
         locked: true,
         force_stop: true,
         status_code: 5,
-        status_text: Some(Message::words("exit status 5")),
-        pace: Pace { pending_since: ClusterTime(70), start_ms: Some(0), stop_ms: None },
+        status_text: Some(Message::from_text("exit status 5")),
+        durations: Durations { pending_since: ClusterTime(70), start_ms: Some(0), stop_ms: None },
     })
 }
 
 /// One of everything. Its parts do not belong together: that is not the business of the bytes.
 fn image(values_of_one_key: u32) -> StateImage {
     let mut image = StateImage { hive: hive(values_of_one_key), ..State::empty().to_image() };
-    put_runtime(&mut image.runtime);
-    put_events(&mut image);
+    add_runtime(&mut image.runtime);
+    add_events(&mut image);
     // Of more than a record, where there are many values: all cuts of a small image are tried.
-    put_answers(&mut image, u128::from(values_of_one_key) * 10);
-    put_changes(&mut image);
+    add_replies(&mut image, u128::from(values_of_one_key) * 10);
+    add_changes(&mut image);
     (image.index, image.time, image.wall) = (42, ClusterTime(43), WallTime(44));
     image
 }
@@ -89,14 +89,19 @@ fn adapter() -> Adapter {
 }
 
 /// Every variant of what a node, a group and a resource can be in.
-fn put_runtime(runtime: &mut Runtime) {
+fn add_runtime(runtime: &mut Runtime) {
     let node = NodeRuntime {
         state: NodeState::Paused,
         incarnation: Some(Incarnation(u64::MAX)),
         release_key: Bytes::from_static(b"key"),
         version: "0.1.0".into(),
         pid: 12,
-        own_lease: Some(OwnLease { number: 2, present_ms: Some(0), longest_ms: 10_000, until: ClusterTime(77) }),
+        hand_over_lease: Some(HandOverLease {
+            number: 2,
+            current_ms: Some(0),
+            longest_ms: 10_000,
+            until: ClusterTime(77),
+        }),
         drain: Some(Drain {
             status: DrainStatus::Failed,
             target: Some(NodeId(2)),
@@ -106,27 +111,28 @@ fn put_runtime(runtime: &mut Runtime) {
         avoid_placement: true,
         stopping: true,
         shut_down: true,
-        unclean: [ClusterTime(1), ClusterTime(2)].into_iter().collect(),
+        unclean_exits: [ClusterTime(1), ClusterTime(2)].into_iter().collect(),
         quarantine: Some(Quarantine::Until(ClusterTime(3))),
         adapters: Some(vec![adapter()]),
-        unreached: [NetInterfaceId(id(5))].into(),
+        unreachable_interfaces: [NetInterfaceId(id(5))].into(),
         missing_volumes: [(ResourceId(id(6)), "no NFS".to_owned())].into(),
     };
     runtime.nodes.insert(NodeId(1), Arc::new(node.clone()));
-    let own_lease = Some(OwnLease { number: 1, present_ms: None, longest_ms: u64::MAX, until: ClusterTime(0) });
+    let hand_over_lease =
+        Some(HandOverLease { number: 1, current_ms: None, longest_ms: u64::MAX, until: ClusterTime(0) });
     runtime.nodes.insert(
         NodeId(2),
         Arc::new(NodeRuntime {
             state: NodeState::Unknown,
             incarnation: None,
             drain: None,
-            own_lease,
+            hand_over_lease,
             quarantine: Some(Quarantine::UntilCleared),
             ..node.clone()
         }),
     );
-    runtime.nodes.insert(NodeId(3), Arc::new(NodeRuntime { own_lease: None, ..node }));
-    put_groups(runtime);
+    runtime.nodes.insert(NodeId(3), Arc::new(NodeRuntime { hand_over_lease: None, ..node }));
+    add_groups(runtime);
     for (number, readiness) in (1..).zip([Readiness::No, Readiness::At(ClusterTime(12)), Readiness::Yes]) {
         runtime.group_sets.insert(GroupSetId(id(number)), GroupSetRuntime { readiness });
     }
@@ -136,7 +142,7 @@ fn put_runtime(runtime: &mut Runtime) {
         resource(ResourceState::Online, Recovery::Free, None),
         resource(ResourceState::Failed, Recovery::RestartAt(ClusterTime(1)), Some(Hold::Restarting)),
         resource(ResourceState::OnlinePending, Recovery::RetryAt(ClusterTime(2)), Some(Hold::NoAutomaticStart)),
-        resource(ResourceState::Unknown, Recovery::Stays, Some(Hold::PersistentStateIgnored)),
+        resource(ResourceState::Unknown, Recovery::StayFailed, Some(Hold::PersistentStateIgnored)),
         resource(ResourceState::Offline, Recovery::Free, Some(Hold::ColdStart)),
         resource(ResourceState::Failed, Recovery::AfterMaintenance, None),
     ];
@@ -152,10 +158,10 @@ fn put_runtime(runtime: &mut Runtime) {
     runtime.next_hour = Some(ClusterTime(3_600_000));
     let (preferred_until, level_until) = (Some(ClusterTime(120_000)), Some(ClusterTime(180_000)));
     runtime.startup = Startup { preferred_until, is_recovery: true, level: Some(1_000), level_until };
-    runtime.lease = LeaseLengths { present_ms: 1_000, earlier };
+    runtime.lease = LeaseLengths { current_ms: 1_000, earlier };
 }
 
-fn put_groups(runtime: &mut Runtime) {
+fn add_groups(runtime: &mut Runtime) {
     let group = GroupRuntime {
         owner: NodeId(1),
         epoch: Epoch(8),
@@ -169,13 +175,13 @@ fn put_groups(runtime: &mut Runtime) {
         drained_from: Some(NodeId(2)),
         drain_error: Some(5005),
         parked: true,
-        remains: Some(Remains { node: NodeId(2), until: Some(ClusterTime(10_000)), mounted: true }),
+        leftover_wait: Some(LeftoverWait { node: NodeId(2), until: Some(ClusterTime(10_000)), mounted: true }),
         started: true,
         provider_wait: Some(ProviderWait {
             since: ClusterTime(6),
             provider: Provider::Set(GroupSetId(id(7))),
             until: Some(ClusterTime(600_006)),
-            over: false,
+            timed_out: false,
         }),
         starting: Some(Starting { level: 3_000, stage: StartStage::Delayed(ClusterTime(9)) }),
         failback: Some(Failback::AtWindow { since: 7 }),
@@ -187,7 +193,7 @@ fn put_groups(runtime: &mut Runtime) {
         state_sequence: 2,
         state_changed: WallTime(1_700_000_000_007),
         last_move: Some(LastMove { at: ClusterTime(77), wall: WallTime(1_700_000_000_001) }),
-        course: vec![(Phase::LastContact, ClusterTime(3)), (Phase::Decided, ClusterTime(4))],
+        phase_times: vec![(Phase::LastContact, ClusterTime(3)), (Phase::Decided, ClusterTime(4))],
     };
     let causes = [
         MoveCause::Requested,
@@ -202,14 +208,15 @@ fn put_groups(runtime: &mut Runtime) {
         since: ClusterTime(1),
         provider: Provider::Group(GroupId(id(1))),
         until: None,
-        over: true,
+        timed_out: true,
     });
-    let stages = [StartStage::ForNode, StartStage::ForTurn, StartStage::Begun].into_iter().cycle();
+    let stages = [StartStage::ForNode, StartStage::ForTurn, StartStage::InProgress].into_iter().cycle();
     for ((number, why), stage) in causes.into_iter().enumerate().zip(stages) {
         let moving = Some(Moving { to: NodeId(1), why, flags: MoveFlags::NONE });
         let queued = Some(QueuedMove { to: None, flags: MoveFlags::NONE });
         let (starting, failback) = (Some(Starting { level: 1, stage }), Some(Failback::Due));
-        let group = GroupRuntime { moving, queued, starting, failback, provider_wait, remains: None, ..group.clone() };
+        let group =
+            GroupRuntime { moving, queued, starting, failback, provider_wait, leftover_wait: None, ..group.clone() };
         runtime.groups.insert(GroupId(id(number as u8 + 2)), Arc::new(group));
     }
     runtime.groups.insert(GroupId(id(1)), Arc::new(group));
@@ -218,26 +225,26 @@ fn put_groups(runtime: &mut Runtime) {
 /// Words alone, or a sentence with every kind of fact.
 fn message(level: Level) -> Message {
     if level == Level::Error {
-        return Message::words("moved");
+        return Message::from_text("moved");
     }
-    let name = Named { kind: ObjectKind::Group, id: ObjectId::Guid(id(1)), name: "Größe".into() };
-    let node = Named { kind: ObjectKind::Node, id: ObjectId::Number(2), name: "n2".into() };
-    let rule = Named { kind: ObjectKind::AffinityRule, id: ObjectId::Name, name: String::new() };
-    let facts = [
-        Fact::Nothing,
-        Fact::Text("text".into()),
-        Fact::Number(u64::MAX),
-        Fact::Milliseconds(15),
-        Fact::Count(2, Counted::Restart),
-        Fact::Object(Box::new(name)),
-        Fact::Kind(ObjectKind::FaultDomain),
-        Fact::Said(say!(AnObject { object: node })),
-        Fact::List(vec![Fact::Object(Box::new(rule)), Fact::Nothing]),
+    let name = NamedObject { kind: ObjectKind::Group, id: ObjectId::Guid(id(1)), name: "Größe".into() };
+    let node = NamedObject { kind: ObjectKind::Node, id: ObjectId::Number(2), name: "n2".into() };
+    let rule = NamedObject { kind: ObjectKind::AffinityRule, id: ObjectId::Name, name: String::new() };
+    let arguments = [
+        MessageArg::Nothing,
+        MessageArg::Text("text".into()),
+        MessageArg::Number(u64::MAX),
+        MessageArg::Milliseconds(15),
+        MessageArg::Count(2, CountUnit::Restart),
+        MessageArg::Object(Box::new(name)),
+        MessageArg::Kind(ObjectKind::FaultDomain),
+        MessageArg::Nested(message!(AnObject { object: node })),
+        MessageArg::List(vec![MessageArg::Object(Box::new(rule)), MessageArg::Nothing]),
     ];
-    Sentence::from_facts(u32::MAX, facts.into()).into()
+    MessageKind::from_args(u32::MAX, arguments.into()).into()
 }
 
-fn put_events(image: &mut StateImage) {
+fn add_events(image: &mut StateImage) {
     for (kind, level) in [
         (ObjectKind::Cluster, Level::Information),
         (ObjectKind::Resource, Level::Warning),
@@ -253,7 +260,7 @@ fn put_events(image: &mut StateImage) {
             subject: Subject { kind, id: "1".into(), name: "n1".into() },
             rule: "policies 9.3".into(),
             text: message(level),
-            refused: vec![(NodeId(2), message(level)), (NodeId(3), Message::words(""))],
+            refused: vec![(NodeId(2), message(level)), (NodeId(3), Message::from_text(""))],
             phases: vec![(Phase::Requested, 0), (Phase::Online, 75)],
             reason: Reason::new("kernel update").filter(|_| level != Level::Error),
             requester: Requester::from_parts("ada".into(), "n1".into()).filter(|_| level != Level::Warning),
@@ -262,23 +269,23 @@ fn put_events(image: &mut StateImage) {
     }
 }
 
-fn put_answers(image: &mut StateImage, many: u128) {
+fn add_replies(image: &mut StateImage, many: u128) {
     let refusal = Refused::new(Win32Code::ERROR_GROUP_NOT_FOUND, message(Level::Warning)).next("quorate group list");
     for (number, answer) in
         [Ok(Reply::Done), Err(refusal), Ok(Reply::Pending), Ok(Reply::Stored)].into_iter().enumerate()
     {
         let request = RequestId(u128::MAX - number as u128);
-        image.answers.insert(request, answer);
-        image.answered.push_back(request);
+        image.replies.insert(request, answer);
+        image.reply_order.push_back(request);
     }
     for (since, requests) in [(5, 1), (6, many)] {
         let outcomes = (0..requests).map(|number| (Guid(number.to_be_bytes()), Win32Code(number as u32 % 3)));
-        image.remembered.periods.push_back(Period { since: ClusterTime(since), outcomes: outcomes.collect() });
+        image.recent_outcomes.periods.push_back(Period { since: ClusterTime(since), outcomes: outcomes.collect() });
     }
-    image.remembered.forgotten_until = ClusterTime(4);
+    image.recent_outcomes.forgotten_until = ClusterTime(4);
 }
 
-fn put_changes(image: &mut StateImage) {
+fn add_changes(image: &mut StateImage) {
     let value = ChangedValue {
         scope: PropertyScope::Private,
         name: "Port".into(),
@@ -306,29 +313,29 @@ fn put_changes(image: &mut StateImage) {
 }
 
 #[test]
-fn everything_comes_back_and_equal_images_are_equal_bytes() {
+fn snapshot_round_trips_deterministically() {
     let image = image(1000);
     let bytes = encode_snapshot(&image);
-    let back = decode_snapshot(&bytes).unwrap();
-    assert_eq!(back, image);
-    assert_eq!(encode_snapshot(&back), bytes);
+    let decoded = decode_snapshot(&bytes).unwrap();
+    assert_eq!(decoded, image);
+    assert_eq!(encode_snapshot(&decoded), bytes);
 }
 
 #[test]
-fn pieces_of_any_size_give_the_same_image() {
+fn reader_accepts_chunks_of_any_size() {
     let image = image(1000);
     let bytes = encode_snapshot(&image);
     for size in [1, 2, 3, 7, 100, 4096] {
         let mut reader = SnapshotReader::new();
-        for piece in bytes.chunks(size) {
-            reader.push(piece).unwrap();
+        for chunk in bytes.chunks(size) {
+            reader.push(chunk).unwrap();
         }
         assert_eq!(reader.finish().unwrap(), image, "pieces of {size}");
     }
 }
 
 #[test]
-fn a_snapshot_cut_anywhere_is_an_error() {
+fn truncated_snapshot_is_rejected() {
     let bytes = encode_snapshot(&image(5));
     for length in 0..bytes.len() {
         assert!(decode_snapshot(&bytes[..length]).is_err(), "cut to {length}");
@@ -336,7 +343,7 @@ fn a_snapshot_cut_anywhere_is_an_error() {
 }
 
 #[test]
-fn a_changed_byte_never_panics() {
+fn corrupt_snapshot_does_not_panic() {
     let bytes = encode_snapshot(&image(5)).to_vec();
     for position in 0..bytes.len() {
         for change in [0x01, 0x80, 0xff] {
@@ -350,7 +357,7 @@ fn a_changed_byte_never_panics() {
 }
 
 #[test]
-fn what_does_not_belong_is_refused() {
+fn trailing_data_and_huge_lengths_are_rejected() {
     let image = image(1000);
     let bytes = encode_snapshot(&image);
     let twice = [&bytes[..], &bytes[..]].concat();
@@ -363,7 +370,7 @@ fn what_does_not_belong_is_refused() {
 
 /// A snapshot is written by a thread of its own while the state goes on.
 #[test]
-fn an_image_can_go_to_another_thread() {
+fn image_is_send() {
     fn assert_send<T: Send + 'static>(_: &T) {}
     assert_send(&image(1000));
 }

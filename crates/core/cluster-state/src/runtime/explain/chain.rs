@@ -5,18 +5,18 @@
 
 use crate::outcome::{Event, Level, ObjectKind};
 use crate::state::State;
-use model::message::Sentence;
-use model::{Fact, GroupId, Message, NetworkId, NodeId, ResourceId};
+use model::message::MessageKind;
+use model::{GroupId, Message, MessageArg, NetworkId, NodeId, ResourceId};
 
 /// A chain that is longer tells no more.
 const STEPS_MAX: usize = 12;
 
-type Is = fn(&Sentence) -> bool;
+type Matcher = fn(&MessageKind) -> bool;
 
 /// What an event may follow from.
-enum Lead {
+enum Cause {
     /// An event of this kind about the object.
-    Event(ObjectKind, String, Is),
+    Event(ObjectKind, String, Matcher),
     /// Whatever happened to the group of this name.
     Group(String),
     /// An earlier restart in place of the same resource that still counted.
@@ -24,12 +24,12 @@ enum Lead {
 }
 
 /// Whose events tell about a group: its own, and those of its resources.
-struct Company {
+struct GroupSubjects {
     group: String,
     resources: Vec<String>,
 }
 
-impl Company {
+impl GroupSubjects {
     fn has(&self, event: &Event) -> bool {
         match event.subject.kind {
             ObjectKind::Group => event.subject.id == self.group,
@@ -41,58 +41,64 @@ impl Company {
 
 impl State {
     pub(super) fn chain_of_group(&self, id: GroupId) -> Vec<Event> {
-        let company = self.company(id);
-        self.chain_to(self.latest(|event| company.has(event)))
+        let subjects = self.subjects(id);
+        self.chain_to(self.latest_event(|event| subjects.has(event)))
     }
 
     pub(super) fn chain_of_resource(&self, id: ResourceId) -> Vec<Event> {
-        let company = Company { group: self.config.resource(id).group.to_string(), resources: vec![id.to_string()] };
-        self.chain_to(self.latest(|event| company.has(event)))
+        let subjects =
+            GroupSubjects { group: self.config.resource(id).group.to_string(), resources: vec![id.to_string()] };
+        self.chain_to(self.latest_event(|event| subjects.has(event)))
     }
 
     /// With what became of its groups.
     pub(super) fn chain_of_node(&self, id: NodeId) -> Vec<Event> {
         let (name, id) = (self.node_name(id), id.to_string());
         let of_node = |event: &Event| event.subject.kind == ObjectKind::Node && event.subject.id == id;
-        let mut chain = self.chain_to(self.latest(of_node));
+        let mut chain = self.chain_to(self.latest_event(of_node));
         let Some(first) = chain.first().map(|event| event.sequence) else { return chain };
-        let left = |event: &&Event| match event.text.sentence() {
-            Sentence::GroupMoved { from, .. } | Sentence::GroupWentAndWaits { from, .. } => from.to_string() == name,
-            Sentence::GroupStaysOnDrainedNode { owner, .. } => owner.to_string() == name,
+        let left = |event: &&Event| match event.text.id() {
+            MessageKind::GroupMoved { from, .. } | MessageKind::GroupWentAndWaits { from, .. } => {
+                from.to_string() == name
+            }
+            MessageKind::GroupStaysOnDrainedNode { owner, .. } => owner.to_string() == name,
             _ => false,
         };
-        let room = STEPS_MAX.saturating_sub(chain.len());
-        chain.extend(self.events.iter().filter(|event| event.sequence > first).filter(left).take(room).cloned());
+        let remaining = STEPS_MAX.saturating_sub(chain.len());
+        chain.extend(self.events.iter().filter(|event| event.sequence > first).filter(left).take(remaining).cloned());
         chain.sort_by_key(|event| event.sequence);
         chain
     }
 
     /// All that is told of a network is that its state changes, and those of its interfaces.
     pub(super) fn chain_of_network(&self, id: NetworkId) -> Vec<Event> {
-        const SHOWN: usize = 6;
+        const EVENTS_SHOWN: usize = 6;
         let interfaces: Vec<String> = self.config.interfaces_of_network(id).map(|it| it.id.to_string()).collect();
-        let about = |event: &&Event| match event.subject.kind {
+        let is_relevant = |event: &&Event| match event.subject.kind {
             ObjectKind::Network => event.subject.id == id.to_string(),
             ObjectKind::NetworkInterface => interfaces.contains(&event.subject.id),
             _ => false,
         };
-        let mut latest: Vec<Event> = self.events.iter().rev().filter(about).take(SHOWN).cloned().collect();
-        latest.reverse();
-        latest
+        let mut events: Vec<Event> = self.events.iter().rev().filter(is_relevant).take(EVENTS_SHOWN).cloned().collect();
+        events.reverse();
+        events
     }
 
     /// To the latest event that is no mere information.
-    pub(super) fn chain_of_trouble(&self) -> Vec<Event> {
-        self.chain_to(self.latest(|event| event.level > Level::Information))
+    pub(super) fn chain_of_last_problem(&self) -> Vec<Event> {
+        self.chain_to(self.latest_event(|event| event.level > Level::Information))
     }
 
-    fn company(&self, id: GroupId) -> Company {
-        Company { group: id.to_string(), resources: self.resources_of(id).iter().map(ToString::to_string).collect() }
+    fn subjects(&self, id: GroupId) -> GroupSubjects {
+        GroupSubjects {
+            group: id.to_string(),
+            resources: self.resources_of(id).iter().map(ToString::to_string).collect(),
+        }
     }
 
     /// Changes of settings lead to nothing by themselves.
-    fn latest(&self, is: impl Fn(&Event) -> bool) -> Option<&Event> {
-        self.events.iter().rev().find(|event| is(event) && !event.text.is_about_settings())
+    fn latest_event(&self, is_match: impl Fn(&Event) -> bool) -> Option<&Event> {
+        self.events.iter().rev().find(|event| is_match(event) && !event.text.is_settings_change())
     }
 
     /// From the first sign to this event.
@@ -100,30 +106,30 @@ impl State {
         let (mut chain, mut next) = (Vec::new(), last);
         while let Some(event) = next.filter(|_| chain.len() < STEPS_MAX) {
             chain.push(event.clone());
-            next = self.step_before(event);
+            next = self.cause_of(event);
         }
         chain.reverse();
         chain
     }
 
     /// What the event follows from.
-    pub(super) fn step_before(&self, event: &Event) -> Option<&Event> {
-        leads(event).into_iter().find_map(|lead| self.find_before(event, &lead))
+    pub(super) fn cause_of(&self, event: &Event) -> Option<&Event> {
+        causes(event).into_iter().find_map(|cause| self.find_before(event, &cause))
     }
 
-    fn find_before(&self, event: &Event, lead: &Lead) -> Option<&Event> {
+    fn find_before(&self, event: &Event, cause: &Cause) -> Option<&Event> {
         let mut earlier = self.events.iter().rev().filter(|other| other.sequence < event.sequence);
-        match lead {
-            Lead::Event(kind, name, is) => earlier
-                .find(|other| other.subject.kind == *kind && other.subject.name == *name && is(other.text.sentence())),
-            Lead::Group(name) => {
-                let company = self.company(self.resolve_group(name).ok()?);
-                let led = |other: &&Event| !other.text.is_about_settings() && !is_state(&other.text);
-                earlier.filter(led).find(|other| company.has(other))
+        match cause {
+            Cause::Event(kind, name, is_match) => earlier
+                .find(|other| other.subject.kind == *kind && other.subject.name == *name && is_match(other.text.id())),
+            Cause::Group(name) => {
+                let subjects = self.subjects(self.resolve_group(name).ok()?);
+                let is_cause = |other: &&Event| !other.text.is_settings_change() && !is_state(&other.text);
+                earlier.filter(is_cause).find(|other| subjects.has(other))
             }
-            Lead::Restart { within_ms } => earlier
+            Cause::Restart { within_ms } => earlier
                 .take_while(|other| event.wall.0.saturating_sub(other.wall.0) < *within_ms)
-                .filter(|other| matches!(other.text.sentence(), Sentence::ResourceIsRestarted { .. }))
+                .filter(|other| matches!(other.text.id(), MessageKind::ResourceIsRestarted { .. }))
                 .find(|other| other.subject == event.subject),
         }
     }
@@ -131,11 +137,12 @@ impl State {
 
 /// The group came to its node by it.
 pub(super) fn is_arrival(text: &Message) -> bool {
-    match text.sentence() {
-        Sentence::GroupMoved { .. } | Sentence::GroupWentAndWaits { .. } => true,
-        Sentence::Words { .. } => {
-            let words = text.to_string();
-            words.starts_with("Group \"") && (words.contains("\" moved from ") || words.contains("\" went from "))
+    match text.id() {
+        MessageKind::GroupMoved { .. } | MessageKind::GroupWentAndWaits { .. } => true,
+        MessageKind::Words { .. } => {
+            let rendered = text.to_string();
+            rendered.starts_with("Group \"")
+                && (rendered.contains("\" moved from ") || rendered.contains("\" went from "))
         }
         _ => false,
     }
@@ -143,148 +150,160 @@ pub(super) fn is_arrival(text: &Message) -> bool {
 
 /// It says in which state a group is, and not why.
 pub(super) fn is_state(text: &Message) -> bool {
-    match text.sentence() {
-        Sentence::GroupIsOnline { .. }
-        | Sentence::GroupIsOffline { .. }
-        | Sentence::GroupIsPartialOnline { .. }
-        | Sentence::GroupIsFailed { .. } => true,
-        Sentence::Words { .. } => {
+    match text.id() {
+        MessageKind::GroupIsOnline { .. }
+        | MessageKind::GroupIsOffline { .. }
+        | MessageKind::GroupIsPartialOnline { .. }
+        | MessageKind::GroupIsFailed { .. } => true,
+        MessageKind::Words { .. } => {
             const STATES: [&str; 4] =
                 ["\" is Online on ", "\" is Offline.", "\" is PartialOnline on ", "\" is Failed on "];
-            let words = text.to_string();
-            words.starts_with("Group \"") && STATES.iter().any(|state| words.contains(state))
+            let rendered = text.to_string();
+            rendered.starts_with("Group \"") && STATES.iter().any(|state| rendered.contains(state))
         }
         _ => false,
     }
 }
 
-fn is_end_of_node(said: &Sentence) -> bool {
-    matches!(said, Sentence::NodeIsDownBecause { .. } | Sentence::NodeIsDownReleased { .. })
+fn is_node_down(sentence: &MessageKind) -> bool {
+    matches!(sentence, MessageKind::NodeIsDownBecause { .. } | MessageKind::NodeIsDownReleased { .. })
 }
 
-fn is_drain(said: &Sentence) -> bool {
-    matches!(said, Sentence::NodeIsDrained { .. } | Sentence::NodeIsAboutToStop { .. })
+fn is_drain(sentence: &MessageKind) -> bool {
+    matches!(sentence, MessageKind::NodeIsDrained { .. } | MessageKind::NodeIsAboutToStop { .. })
 }
 
-fn is_failure(said: &Sentence) -> bool {
+fn is_failure(sentence: &MessageKind) -> bool {
     matches!(
-        said,
-        Sentence::Sentence { .. }
-            | Sentence::ResourceIsRestarted { .. }
-            | Sentence::ResourceFailsOver { .. }
-            | Sentence::ResourceStaysFailed { .. }
-            | Sentence::GroupGoesToNetwork { .. }
-            | Sentence::GroupWaitsForNetwork { .. }
-            | Sentence::FailedInMaintenance { .. }
-            | Sentence::MoveFailedAndGoesBack { .. }
+        sentence,
+        MessageKind::MessageKind { .. }
+            | MessageKind::ResourceIsRestarted { .. }
+            | MessageKind::ResourceFailsOver { .. }
+            | MessageKind::ResourceStaysFailed { .. }
+            | MessageKind::GroupGoesToNetwork { .. }
+            | MessageKind::GroupWaitsForNetwork { .. }
+            | MessageKind::FailedInMaintenance { .. }
+            | MessageKind::MoveFailedAndGoesBack { .. }
     )
 }
 
-fn about(kind: ObjectKind, name: &Fact, is: Is) -> Vec<Lead> {
-    vec![Lead::Event(kind, name.to_string(), is)]
+fn event_about(kind: ObjectKind, name: &MessageArg, is_match: Matcher) -> Vec<Cause> {
+    vec![Cause::Event(kind, name.to_string(), is_match)]
 }
 
 /// The likeliest first.
-fn leads(event: &Event) -> Vec<Lead> {
+fn causes(event: &Event) -> Vec<Cause> {
     use ObjectKind::{Group, Node, Resource};
     let subject = &event.subject;
-    let own = |is: Is| vec![Lead::Event(subject.kind, subject.name.clone(), is)];
-    match event.text.sentence() {
-        Sentence::GroupIsFailed { resource, .. } => about(Resource, resource, is_failure),
-        _ if is_state(&event.text) => vec![Lead::Group(subject.name.clone())],
-        Sentence::GroupMoved { from, to, because, .. } | Sentence::GroupWentAndWaits { from, to, because, .. } => {
-            leads_of_reason(event, because, Some((from, to)))
+    let own = |is_match: Matcher| vec![Cause::Event(subject.kind, subject.name.clone(), is_match)];
+    match event.text.id() {
+        MessageKind::GroupIsFailed { resource, .. } => event_about(Resource, resource, is_failure),
+        _ if is_state(&event.text) => vec![Cause::Group(subject.name.clone())],
+        MessageKind::GroupMoved { from, to, because, .. }
+        | MessageKind::GroupWentAndWaits { from, to, because, .. } => {
+            causes_of_reason(event, because, Some((from, to)))
         }
-        Sentence::GroupStaysOffline { because, .. } => leads_of_reason(event, because, None),
-        Sentence::GroupGoesWith { with, .. } => vec![Lead::Group(with.to_string())],
-        Sentence::GroupMakesRoom { group, .. } => about(Group, group, |said| {
-            matches!(said, Sentence::GroupStaysOffline { .. } | Sentence::GroupWentAndWaits { .. })
+        MessageKind::GroupStaysOffline { because, .. } => causes_of_reason(event, because, None),
+        MessageKind::GroupGoesWith { with, .. } => vec![Cause::Group(with.to_string())],
+        MessageKind::GroupMakesRoom { group, .. } => event_about(Group, group, |sentence| {
+            matches!(sentence, MessageKind::GroupStaysOffline { .. } | MessageKind::GroupWentAndWaits { .. })
         }),
-        Sentence::GroupFailsBack { to_name: node, .. } | Sentence::FailbackWaitsForWindow { to: node, .. } => {
-            about(Node, node, |said| matches!(said, Sentence::NodeJoined { .. } | Sentence::NodeWasResumed { .. }))
+        MessageKind::GroupFailsBack { to_name: node, .. } | MessageKind::FailbackWaitsForWindow { to: node, .. } => {
+            event_about(Node, node, |sentence| {
+                matches!(sentence, MessageKind::NodeJoined { .. } | MessageKind::NodeWasResumed { .. })
+            })
         }
-        Sentence::QueuedMoveBegins { .. } => own(|said| matches!(said, Sentence::MoveWasQueued { .. })),
-        Sentence::GroupWaitIsOver { .. } => own(|said| matches!(said, Sentence::GroupDoesNotStartYet { .. })),
-        Sentence::GroupDoesNotStartYet { what: Fact::Said(what), .. } => match what.sentence() {
-            Sentence::StartsAfterGroup { group, .. } => vec![Lead::Group(group.to_string())],
+        MessageKind::QueuedMoveBegins { .. } => own(|sentence| matches!(sentence, MessageKind::MoveWasQueued { .. })),
+        MessageKind::GroupWaitIsOver { .. } => {
+            own(|sentence| matches!(sentence, MessageKind::GroupDoesNotStartYet { .. }))
+        }
+        MessageKind::GroupDoesNotStartYet { what: MessageArg::Nested(what), .. } => match what.id() {
+            MessageKind::StartsAfterGroup { group, .. } => vec![Cause::Group(group.to_string())],
             _ => Vec::new(),
         },
-        Sentence::GroupStaysOnDrainedNode { owner, .. } => about(Node, owner, is_drain),
-        Sentence::GroupWaitsForTerminate { node, .. } | Sentence::GroupNotStartedAfterTerminateFailed { node, .. } => {
-            about(Node, node, is_end_of_node)
-        }
-        Sentence::GroupMayStart { .. } => own(|said| {
+        MessageKind::GroupStaysOnDrainedNode { owner, .. } => event_about(Node, owner, is_drain),
+        MessageKind::GroupWaitsForTerminate { node, .. }
+        | MessageKind::GroupNotStartedAfterTerminateFailed { node, .. } => event_about(Node, node, is_node_down),
+        MessageKind::GroupMayStart { .. } => own(|sentence| {
             matches!(
-                said,
-                Sentence::GroupWaitsForTerminate { .. } | Sentence::GroupNotStartedAfterTerminateFailed { .. }
+                sentence,
+                MessageKind::GroupWaitsForTerminate { .. } | MessageKind::GroupNotStartedAfterTerminateFailed { .. }
             )
         }),
-        Sentence::DrainCompleted { .. } | Sentence::DrainFailed { .. } => own(is_drain),
-        Sentence::NodeIsQuarantined { .. } | Sentence::NodeIsNotQuarantined { .. } => own(is_end_of_node),
-        Sentence::ResourceIsTriedAgain { .. } | Sentence::NetworkIsBack { .. } => own(is_failure),
-        Sentence::ResourceFailsOver { why, .. } | Sentence::ResourceStaysFailed { why, .. } => leads_of_failure(why),
-        Sentence::ResourceIsRestarted { number: Fact::Number(2..), period: Fact::Milliseconds(within_ms), .. } => {
-            vec![Lead::Restart { within_ms: *within_ms }]
+        MessageKind::DrainCompleted { .. } | MessageKind::DrainFailed { .. } => own(is_drain),
+        MessageKind::NodeIsQuarantined { .. } | MessageKind::NodeIsNotQuarantined { .. } => own(is_node_down),
+        MessageKind::ResourceIsTriedAgain { .. } | MessageKind::NetworkIsBack { .. } => own(is_failure),
+        MessageKind::ResourceFailsOver { why, .. } | MessageKind::ResourceStaysFailed { why, .. } => {
+            causes_of_failure(why)
+        }
+        MessageKind::ResourceIsRestarted {
+            number: MessageArg::Number(2..),
+            period: MessageArg::Milliseconds(within_ms),
+            ..
+        } => {
+            vec![Cause::Restart { within_ms: *within_ms }]
         }
         _ => Vec::new(),
     }
 }
 
 /// A resource that is not restarted in place any more was so as often as it may.
-fn leads_of_failure(why: &Fact) -> Vec<Lead> {
-    let Fact::Said(why) = why else { return Vec::new() };
-    match why.sentence() {
-        Sentence::RestartsUsedUp { period: Fact::Milliseconds(within_ms), .. } => {
-            vec![Lead::Restart { within_ms: *within_ms }]
+fn causes_of_failure(why: &MessageArg) -> Vec<Cause> {
+    let MessageArg::Nested(why) = why else { return Vec::new() };
+    match why.id() {
+        MessageKind::RestartsUsedUp { period: MessageArg::Milliseconds(within_ms), .. } => {
+            vec![Cause::Restart { within_ms: *within_ms }]
         }
-        Sentence::AndRestartActionIsOne { why } | Sentence::AndObstacle { why, .. } => leads_of_failure(why),
+        MessageKind::AndRestartActionIsOne { why } | MessageKind::AndObstacle { why, .. } => causes_of_failure(why),
         _ => Vec::new(),
     }
 }
 
 /// `because`: the reason in the event. `way`: from which node to which one the group went.
-fn leads_of_reason(event: &Event, because: &Fact, way: Option<(&Fact, &Fact)>) -> Vec<Lead> {
+fn causes_of_reason(event: &Event, because: &MessageArg, route: Option<(&MessageArg, &MessageArg)>) -> Vec<Cause> {
     use ObjectKind::{Node, Resource};
-    let Fact::Said(reason) = because else { return Vec::new() };
-    let own = |is: Is| vec![Lead::Event(event.subject.kind, event.subject.name.clone(), is)];
-    match (reason.sentence(), way) {
-        (Sentence::Because { because }, _) => leads_of_reason(event, because, way),
+    let MessageArg::Nested(reason) = because else { return Vec::new() };
+    let own = |is_match: Matcher| vec![Cause::Event(event.subject.kind, event.subject.name.clone(), is_match)];
+    match (reason.id(), route) {
+        (MessageKind::Because { because }, _) => causes_of_reason(event, because, route),
         (
-            Sentence::NodeWasSilent { node }
-            | Sentence::ServiceStartedAnew { node }
-            | Sentence::ServiceDied { node }
-            | Sentence::NodeLostLease { node }
-            | Sentence::ServiceWasStopped { node }
-            | Sentence::MachineIsOff { node },
+            MessageKind::NodeWasSilent { node }
+            | MessageKind::ServiceStartedAnew { node }
+            | MessageKind::ServiceDied { node }
+            | MessageKind::NodeLostLease { node }
+            | MessageKind::ServiceWasStopped { node }
+            | MessageKind::MachineIsOff { node },
             _,
-        ) => about(Node, node, is_end_of_node),
-        (Sentence::ItsOwnerIsDrained {} | Sentence::OwnerIsDrainedAndNobodyCanRunIt {}, Some((from, _))) => {
-            about(Node, from, is_drain)
+        ) => event_about(Node, node, is_node_down),
+        (MessageKind::ItsOwnerIsDrained {} | MessageKind::OwnerIsDrainedAndNobodyCanRunIt {}, Some((from, _))) => {
+            event_about(Node, from, is_drain)
         }
-        (Sentence::NodeItCameFromIsResumed {}, Some((_, to))) => {
-            about(Node, to, |said| matches!(said, Sentence::NodeWasResumed { .. }))
+        (MessageKind::NodeItCameFromIsResumed {}, Some((_, to))) => {
+            event_about(Node, to, |sentence| matches!(sentence, MessageKind::NodeWasResumed { .. }))
         }
-        (Sentence::ItWasRequested {}, _) => own(|said| {
+        (MessageKind::ItWasRequested {}, _) => own(|sentence| {
             matches!(
-                said,
-                Sentence::RequestMove { .. }
-                    | Sentence::RequestOnlineOn { .. }
-                    | Sentence::QueuedMoveBegins { .. }
-                    | Sentence::GroupGoesWith { .. }
+                sentence,
+                MessageKind::RequestMove { .. }
+                    | MessageKind::RequestOnlineOn { .. }
+                    | MessageKind::QueuedMoveBegins { .. }
+                    | MessageKind::GroupGoesWith { .. }
             )
         }),
-        (Sentence::ItPrefersThatNode {}, _) => {
-            own(|said| matches!(said, Sentence::GroupFailsBack { .. } | Sentence::GroupGoesWith { .. }))
+        (MessageKind::ItPrefersThatNode {}, _) => {
+            own(|sentence| matches!(sentence, MessageKind::GroupFailsBack { .. } | MessageKind::GroupGoesWith { .. }))
         }
-        (Sentence::ItsMoveWasCancelled {}, _) => {
-            own(|said| matches!(said, Sentence::MoveWasCancelledAndGoesBack { .. }))
+        (MessageKind::ItsMoveWasCancelled {}, _) => {
+            own(|sentence| matches!(sentence, MessageKind::MoveWasCancelledAndGoesBack { .. }))
         }
-        (Sentence::MadeRoomForGroup { .. }, _) => own(|said| matches!(said, Sentence::GroupMakesRoom { .. })),
-        (Sentence::ResourceFailedShort { resource } | Sentence::MoveFailedBecauseOf { resource }, _) => {
-            about(Resource, resource, is_failure)
+        (MessageKind::MadeRoomForGroup { .. }, _) => {
+            own(|sentence| matches!(sentence, MessageKind::GroupMakesRoom { .. }))
         }
-        (Sentence::ClientsDoNotReach { resource }, _) => {
-            about(Resource, resource, |said| matches!(said, Sentence::GroupLeavesCutOff { .. }))
+        (MessageKind::ResourceFailedShort { resource } | MessageKind::MoveFailedBecauseOf { resource }, _) => {
+            event_about(Resource, resource, is_failure)
+        }
+        (MessageKind::ClientsDoNotReach { resource }, _) => {
+            event_about(Resource, resource, |sentence| matches!(sentence, MessageKind::GroupLeavesCutOff { .. }))
         }
         _ => Vec::new(),
     }

@@ -1,7 +1,7 @@
 //! What is wrong in the cluster, with a command that explains each part of it.
 
 use super::{Explanation, Statement};
-use crate::runtime::waiting::Waiting;
+use crate::runtime::groups::waiting::WaitReason;
 use crate::state::State;
 use api::keys::Object;
 use model::{GroupState, NodeState};
@@ -14,50 +14,50 @@ impl State {
         let nodes = self.runtime.nodes.values();
         let (all, active) = (nodes.len(), nodes.filter(|node| node.incarnation.is_some()).count());
         let name = &self.config.cluster.name;
-        let is_over = self.config.cluster.destroyed;
-        let state = if is_over { "Destroyed" } else { "Up" };
+        let is_destroyed = self.config.cluster.destroyed;
+        let state = if is_destroyed { "Destroyed" } else { "Up" };
         let obstacles = self.cluster_obstacles();
-        let well = if obstacles.is_empty() { " Everything runs as wanted." } else { "" };
-        let summary = format!("{active} of {all} nodes of cluster \"{name}\" are up.{well}");
+        let all_clear = if obstacles.is_empty() { " Everything runs as wanted." } else { "" };
+        let summary = format!("{active} of {all} nodes of cluster \"{name}\" are up.{all_clear}");
         Explanation {
             obstacles,
-            ahead: self.cluster_ahead(),
-            chain: self.chain_of_trouble(),
+            upcoming: self.cluster_upcoming(),
+            chain: self.chain_of_last_problem(),
             next: vec!["quorate status".into(), "quorate plan node-loss".into()],
-            ..self.begin_explanation(&Object::Cluster, state.into(), summary)
+            ..self.base_explanation(&Object::Cluster, state.into(), summary)
         }
     }
 
     fn cluster_obstacles(&self) -> Vec<Statement> {
-        let unwell = self.runtime.nodes.iter().filter(|(_, node)| node.state != NodeState::Up);
-        let of_nodes = unwell.map(|(id, node)| {
+        let unhealthy = self.runtime.nodes.iter().filter(|(_, node)| node.state != NodeState::Up);
+        let of_nodes = unhealthy.map(|(id, node)| {
             let name = self.node_name(*id);
             let rule = if node.state == NodeState::Paused { "policies 12.3" } else { "policies 9.5" };
-            Statement::new(format!("{name} is {}.", node.state)).by(rule).next(self.explaining_node(*id))
+            Statement::new(format!("{name} is {}.", node.state)).with_rule(rule).next(self.explain_node_command(*id))
         });
         let of_groups = self.groups_by_name().filter_map(|group| {
             let state = self.group_state(group.id);
             let waiting = self.waiting(group.id);
             let (because, rule) = match &waiting {
-                Some(waiting) => (format!(", because {}", self.waiting_in_words(waiting)), Waiting::rule(waiting)),
+                Some(waiting) => (format!(", because {}", self.describe_wait(waiting)), WaitReason::rule(waiting)),
                 None if matches!(state, GroupState::Failed | GroupState::PartialOnline) => (String::new(), ""),
                 None => return None,
             };
             let text = format!("Group \"{}\" is {state}{because}.", group.name);
-            Some(Statement::new(text).by(rule).next(self.explaining_group(group.id)))
+            Some(Statement::new(text).with_rule(rule).next(self.explain_group_command(group.id)))
         });
         of_nodes.chain(of_groups.take(GROUPS_MAX)).collect()
     }
 
-    fn cluster_ahead(&self) -> Vec<Statement> {
+    fn cluster_upcoming(&self) -> Vec<Statement> {
         let startup = self.runtime.startup;
         let preferred = startup.preferred_until.map(|until| {
             let text = "Groups that wait for a node that they prefer start without it.";
-            Statement::new(text).by("policies 7.10").within(until.since_ms(self.time))
+            Statement::new(text).with_rule("policies 7.10").due_in(until.since_ms(self.time))
         });
         let level = startup.level_until.map(|until| {
             let text = "Groups of lower priority start, whether those of higher priority are online or not.";
-            Statement::new(text).by("policies 8.16").within(until.since_ms(self.time))
+            Statement::new(text).with_rule("policies 8.16").due_in(until.since_ms(self.time))
         });
         preferred.into_iter().chain(level).collect()
     }

@@ -21,7 +21,8 @@ use api::keys::Object;
 use model::fold::Probe;
 use model::message::capitalized;
 use model::{
-    Fact, GroupId, Message, NetworkId, NodeId, ObjectKind, Refused, ResourceId, WallTime, Win32Code, near_name, say,
+    GroupId, Message, MessageArg, NetworkId, NodeId, ObjectKind, Refused, ResourceId, WallTime, Win32Code, message,
+    near_name,
 };
 
 /// What can be explained. A name that several of them have is that of the first.
@@ -29,7 +30,7 @@ pub const KINDS: [ObjectKind; 5] =
     [ObjectKind::Group, ObjectKind::Resource, ObjectKind::Node, ObjectKind::Network, ObjectKind::Cluster];
 
 /// Commands that are worth a try, at most.
-const NEXT_MAX: usize = 4;
+const SUGGESTIONS_MAX: usize = 4;
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Explanation {
@@ -49,7 +50,7 @@ pub struct Explanation {
     pub nodes: Vec<Statement>,
     /// What keeps it from running as wanted, what matters most first.
     pub obstacles: Vec<Statement>,
-    pub ahead: Vec<Statement>,
+    pub upcoming: Vec<Statement>,
     /// From the first sign to the last effect.
     pub chain: Vec<Event>,
     /// The best first.
@@ -81,11 +82,11 @@ impl Statement {
         Statement { text: text.into(), ..Statement::default() }
     }
 
-    fn said(event: &Event) -> Statement {
-        Statement::new(event.text.to_string()).by(event.rule.clone())
+    fn from_event(event: &Event) -> Statement {
+        Statement::new(event.text.to_string()).with_rule(event.rule.clone())
     }
 
-    fn by(self, rule: impl Into<String>) -> Statement {
+    fn with_rule(self, rule: impl Into<String>) -> Statement {
         Statement { rule: rule.into(), ..self }
     }
 
@@ -93,33 +94,33 @@ impl Statement {
         Statement { next: next.into(), ..self }
     }
 
-    fn within(self, ms: u64) -> Statement {
+    fn due_in(self, ms: u64) -> Statement {
         Statement { in_ms: Some(ms), ..self }
     }
 }
 
-fn with_stop(text: &str) -> String {
+fn with_period(text: &str) -> String {
     format!("{}.", text.trim_end_matches('.'))
 }
 
 /// As a person says it, in whole seconds.
-fn length(ms: u64) -> Fact {
-    Fact::Milliseconds(ms.div_ceil(1_000) * 1_000)
+fn rounded_duration(ms: u64) -> MessageArg {
+    MessageArg::Milliseconds(ms.div_ceil(1_000) * 1_000)
 }
 
 impl State {
     /// Half a sentence, as a whole one. The name of a node at its beginning stays as it is.
-    fn whole(&self, text: &str) -> String {
+    fn to_sentence(&self, text: &str) -> String {
         let (first, _) = text.split_once([' ', '\'', ',']).unwrap_or((text, ""));
         match self.config.nodes.values().any(|node| node.name == first) {
-            true => with_stop(text),
-            false => with_stop(&capitalized(text)),
+            true => with_period(text),
+            false => with_period(&capitalized(text)),
         }
     }
 
     /// `kind`: for a name that several objects have. Refuses what there is not.
     pub fn explain(&self, kind: Option<ObjectKind>, name: &str) -> Result<Explanation, Refused> {
-        let (object, others) = self.to_be_explained(kind, name)?;
+        let (object, others) = self.resolve_explained(kind, name)?;
         let explained = match object {
             Object::Group(id) => self.explain_group(id),
             Object::Resource(id) => self.explain_resource(id),
@@ -127,10 +128,10 @@ impl State {
             Object::Network(id) => self.explain_network(id),
             _ => self.explain_cluster(),
         };
-        Ok(Explanation { others, ..explained.with_next() })
+        Ok(Explanation { others, ..explained.with_suggestions() })
     }
 
-    fn to_be_explained(&self, kind: Option<ObjectKind>, name: &str) -> Result<(Object, Vec<ObjectKind>), Refused> {
+    fn resolve_explained(&self, kind: Option<ObjectKind>, name: &str) -> Result<(Object, Vec<ObjectKind>), Refused> {
         if let Some(kind) = kind {
             let is_known = KINDS.contains(&kind);
             return match self.resolve_object(kind, name) {
@@ -144,7 +145,7 @@ impl State {
         }
         let mut found = self.kinds_named(name);
         let Some(first) = found.first().copied() else {
-            let message = say!(NothingHasName { name: shorten(name), suggestion: self.near_names(name) });
+            let message = message!(NothingHasName { name: shorten(name), suggestion: self.suggest_name(name) });
             return Err(Refused::new(Win32Code::ERROR_FILE_NOT_FOUND, message).next("quorate group list"));
         };
         let object = self.resolve_object(first, name)?;
@@ -177,17 +178,17 @@ impl State {
         KINDS.into_iter().filter(has).collect()
     }
 
-    fn near_names(&self, name: &str) -> Option<Message> {
+    fn suggest_name(&self, name: &str) -> Option<Message> {
         let config = &self.config;
         let groups = config.groups.values().map(|group| group.name.as_str());
         let resources = config.resources.values().map(|resource| resource.name.as_str());
         let nodes = config.nodes.values().map(|node| node.name.as_str());
         let networks = config.networks.values().map(|network| network.name.as_str());
         let near = near_name(name, groups.chain(resources).chain(nodes).chain(networks))?;
-        Some(say!(DidYouMean { near }))
+        Some(message!(DidYouMean { near }))
     }
 
-    fn begin_explanation(&self, object: &Object, state: String, summary: String) -> Explanation {
+    fn base_explanation(&self, object: &Object, state: String, summary: String) -> Explanation {
         let subject = self.subject(object);
         Explanation {
             kind: subject.kind,
@@ -200,7 +201,7 @@ impl State {
             placed: None,
             nodes: Vec::new(),
             obstacles: Vec::new(),
-            ahead: Vec::new(),
+            upcoming: Vec::new(),
             chain: Vec::new(),
             next: Vec::new(),
             not_recorded: Vec::new(),
@@ -215,11 +216,11 @@ impl State {
 
 impl Explanation {
     /// Those of what stands in the way come first.
-    fn with_next(mut self) -> Explanation {
-        let of_statements = self.obstacles.iter().chain(&self.ahead).map(|statement| &statement.next);
+    fn with_suggestions(mut self) -> Explanation {
+        let of_statements = self.obstacles.iter().chain(&self.upcoming).map(|statement| &statement.next);
         let mut next: Vec<String> = Vec::new();
         for command in of_statements.chain(&self.next).filter(|command| !command.is_empty()) {
-            if !next.contains(command) && next.len() < NEXT_MAX {
+            if !next.contains(command) && next.len() < SUGGESTIONS_MAX {
                 next.push(command.clone());
             }
         }
@@ -229,6 +230,6 @@ impl Explanation {
 }
 
 fn cannot_explain(kind: ObjectKind) -> Refused {
-    let message = say!(CannotExplain { kind });
+    let message = message!(CannotExplain { kind });
     Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate status")
 }

@@ -16,15 +16,15 @@ impl State {
             NetworkState::Partitioned => "some of its interfaces do not reach each other",
             NetworkState::Unavailable | NetworkState::Unknown => "no node is up that has an interface there",
         };
-        let nodes = self.config.interfaces_of_network(id).map(|interface| self.of_interface(interface));
-        let away = matches!(state, NetworkState::Down | NetworkState::Partitioned);
-        let next = if away { "quorate network interface list" } else { "quorate network list" };
+        let nodes = self.config.interfaces_of_network(id).map(|interface| self.interface_statement(interface));
+        let is_degraded = matches!(state, NetworkState::Down | NetworkState::Partitioned);
+        let next = if is_degraded { "quorate network interface list" } else { "quorate network list" };
         Explanation {
             nodes: nodes.collect(),
-            obstacles: self.cut_off(id),
+            obstacles: self.failed_addresses(id),
             chain: self.chain_of_network(id),
             next: vec![next.into()],
-            ..self.begin_explanation(
+            ..self.base_explanation(
                 &Object::Network(id),
                 state.to_string(),
                 format!("Network \"{name}\" is {state}: {why}."),
@@ -32,7 +32,7 @@ impl State {
         }
     }
 
-    fn of_interface(&self, interface: &NetInterfaceConfig) -> Statement {
+    fn interface_statement(&self, interface: &NetInterfaceConfig) -> Statement {
         let (node, state) = (self.node_name(interface.node), self.interface_state(interface.id));
         let adapter = &interface.adapter;
         let (what, rule) = match state {
@@ -46,18 +46,20 @@ impl State {
                 ("does not count: its node is down", "policies 16.12")
             }
         };
-        let statement = Statement::new(format!("{adapter} on {node} {what}.")).by(rule);
+        let statement = Statement::new(format!("{adapter} on {node} {what}.")).with_rule(rule);
         Statement { node, possible: state == NetInterfaceState::Up, ..statement }
     }
 
     /// Addresses of resources that clients cannot reach because of it.
-    fn cut_off(&self, id: NetworkId) -> Vec<Statement> {
+    fn failed_addresses(&self, id: NetworkId) -> Vec<Statement> {
         let failed = self.config.resources.values().filter(|resource| {
             self.resource(resource.id).state == ResourceState::Failed && self.network_of_address(resource) == Some(id)
         });
         let statement = |name: &String| {
             let text = format!("Resource \"{name}\" has its address in this network, and has failed.");
-            Statement::new(text).by("policies 16.19").next(self.explaining(model::ObjectKind::Resource, name))
+            Statement::new(text)
+                .with_rule("policies 16.19")
+                .next(self.explain_command(model::ObjectKind::Resource, name))
         };
         failed.map(|resource| statement(&resource.name)).collect()
     }

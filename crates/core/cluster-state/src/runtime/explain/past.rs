@@ -5,15 +5,15 @@ use super::{Explanation, Statement, chain};
 use crate::outcome::{Event, Level, ObjectKind, Subject};
 use crate::state::State;
 use api::keys::Object;
-use model::message::Sentence;
+use model::message::MessageKind;
 use model::{Message, NodeId, Refused, WallTime};
 
 /// Events that tell what came next, or what stood in the way.
-const SHOWN: usize = 3;
+const EVENTS_SHOWN: usize = 3;
 
 /// What an object was, as far as events tell.
 #[derive(Default)]
-struct Standing {
+struct PastStatus {
     state: String,
     owner: String,
 }
@@ -21,35 +21,35 @@ struct Standing {
 impl State {
     /// As [`State::explain`], of that moment. What was deleted since is known too, as long as an event tells of it.
     pub fn explain_past(&self, kind: Option<ObjectKind>, name: &str, at: WallTime) -> Result<Explanation, Refused> {
-        let (subject, object, others) = match self.to_be_explained(kind, name) {
+        let (subject, object, others) = match self.resolve_explained(kind, name) {
             Ok((object, others)) => (self.subject(&object), Some(object), others),
             Err(refused) => (self.subject_of_events(kind, name).ok_or(refused)?, None, Vec::new()),
         };
-        let company = self.told_with(&subject, object.as_ref());
-        let tells = |of: &Subject| company.iter().any(|(kind, id)| *kind == of.kind && *id == of.id);
-        let related = || self.events.iter().filter(|event| tells(&event.subject));
+        let subjects = self.related_subjects(&subject, object.as_ref());
+        let is_related = |of: &Subject| subjects.iter().any(|(kind, id)| *kind == of.kind && *id == of.id);
+        let related = || self.events.iter().filter(|event| is_related(&event.subject));
         let before: Vec<&Event> = related().filter(|event| event.wall <= at).collect();
-        let standing = standing(&before, subject.kind);
+        let status = past_status(&before, subject.kind);
         let is_about = |event: &&&Event| event.subject.kind == ObjectKind::Group && !event.refused.is_empty();
         let placed = before.iter().rev().find(|event| chain::is_arrival(&event.text));
         let refused = before.iter().rev().find(is_about);
-        let since = before.iter().rposition(|event| matches!(event.text.sentence(), Sentence::GroupIsOnline { .. }));
-        let trouble = before[since.map_or(0, |at| at + 1)..].iter().filter(|event| event.level > Level::Information);
-        let next = related().filter(|event| event.wall > at && !event.text.is_about_settings()).take(SHOWN);
-        let last = before.iter().rev().find(|event| !event.text.is_about_settings()).copied();
-        let summary = summary(&subject, &standing);
+        let since = before.iter().rposition(|event| matches!(event.text.id(), MessageKind::GroupIsOnline { .. }));
+        let problems = before[since.map_or(0, |at| at + 1)..].iter().filter(|event| event.level > Level::Information);
+        let next = related().filter(|event| event.wall > at && !event.text.is_settings_change()).take(EVENTS_SHOWN);
+        let last = before.iter().rev().find(|event| !event.text.is_settings_change()).copied();
+        let summary = summary(&subject, &status);
         Ok(Explanation {
             kind: subject.kind,
-            owner: standing.owner,
-            state: standing.state,
+            owner: status.owner,
+            state: status.state,
             wall: at,
             summary,
-            placed: placed.map(|event| Statement::said(event)),
-            nodes: refused.map(|event| self.refused_then(event)).unwrap_or_default(),
-            obstacles: trouble.rev().take(SHOWN).map(|event| Statement::said(event)).collect(),
-            ahead: next.map(|event| Statement::said(event).within(event.wall.0 - at.0)).collect(),
+            placed: placed.map(|event| Statement::from_event(event)),
+            nodes: refused.map(|event| self.rejected_nodes(event)).unwrap_or_default(),
+            obstacles: problems.rev().take(EVENTS_SHOWN).map(|event| Statement::from_event(event)).collect(),
+            upcoming: next.map(|event| Statement::from_event(event).due_in(event.wall.0 - at.0)).collect(),
             chain: self.chain_to(last),
-            next: object.iter().map(|_| self.explaining(subject.kind, &subject.name)).collect(),
+            next: object.iter().map(|_| self.explain_command(subject.kind, &subject.name)).collect(),
             not_recorded: self.gaps(subject.kind, at, refused.is_some()),
             others,
             id: subject.id,
@@ -67,27 +67,27 @@ impl State {
     }
 
     /// Whose events tell of the object: its own, and those of what belongs to it.
-    fn told_with(&self, subject: &Subject, object: Option<&Object>) -> Vec<(ObjectKind, String)> {
-        let mut company = vec![(subject.kind, subject.id.clone())];
+    fn related_subjects(&self, subject: &Subject, object: Option<&Object>) -> Vec<(ObjectKind, String)> {
+        let mut subjects = vec![(subject.kind, subject.id.clone())];
         match object {
             Some(Object::Group(id)) => {
                 let resources = self.resources_of(*id).iter();
-                company.extend(resources.map(|resource| (ObjectKind::Resource, resource.to_string())));
+                subjects.extend(resources.map(|resource| (ObjectKind::Resource, resource.to_string())));
             }
             Some(Object::Resource(id)) => {
-                company.push((ObjectKind::Group, self.config.resource(*id).group.to_string()));
+                subjects.push((ObjectKind::Group, self.config.resource(*id).group.to_string()));
             }
             _ => {}
         }
-        company
+        subjects
     }
 
-    fn refused_then(&self, event: &Event) -> Vec<Statement> {
+    fn rejected_nodes(&self, event: &Event) -> Vec<Statement> {
         let statement = |(node, why): &(NodeId, Message)| {
             let node = self.node_name(*node);
             Statement {
                 node: node.clone(),
-                ..Statement::new(format!("{node} was not taken: {why}.")).by(event.rule.clone())
+                ..Statement::new(format!("{node} was not taken: {why}.")).with_rule(event.rule.clone())
             }
         };
         event.refused.iter().map(statement).collect()
@@ -109,30 +109,30 @@ impl State {
     }
 }
 
-fn summary(subject: &Subject, standing: &Standing) -> String {
+fn summary(subject: &Subject, status: &PastStatus) -> String {
     let (kind, name) = (subject.kind.name(), &subject.name);
-    let whom = if subject.kind == ObjectKind::Node { name.clone() } else { format!("{kind} \"{name}\"") };
-    match (standing.state.as_str(), standing.owner.as_str()) {
-        ("", "") => format!("The events do not say in which state {whom} was."),
-        ("", owner) => format!("The events say of {whom} only that it was on {owner}."),
-        (state, "") => format!("According to the events, {whom} was {state}."),
-        (state, owner) => format!("According to the events, {whom} was {state} on {owner}."),
+    let label = if subject.kind == ObjectKind::Node { name.clone() } else { format!("{kind} \"{name}\"") };
+    match (status.state.as_str(), status.owner.as_str()) {
+        ("", "") => format!("The events do not say in which state {label} was."),
+        ("", owner) => format!("The events say of {label} only that it was on {owner}."),
+        (state, "") => format!("According to the events, {label} was {state}."),
+        (state, owner) => format!("According to the events, {label} was {state} on {owner}."),
     }
 }
 
 /// The latest word about its state, and about where it was.
-fn standing(before: &[&Event], kind: ObjectKind) -> Standing {
-    let mut found = Standing::default();
+fn past_status(before: &[&Event], kind: ObjectKind) -> PastStatus {
+    let mut found = PastStatus::default();
     for event in before {
-        let (state, owner) = match event.text.sentence() {
-            Sentence::GroupIsOnline { owner, .. } => (Some("Online"), Some(owner)),
-            Sentence::GroupIsPartialOnline { owner, .. } => (Some("PartialOnline"), Some(owner)),
-            Sentence::GroupIsFailed { owner, .. } => (Some("Failed"), Some(owner)),
-            Sentence::GroupIsOffline { .. } => (Some("Offline"), None),
-            Sentence::GroupMoved { to, .. } | Sentence::GroupWentAndWaits { to, .. } => (None, Some(to)),
-            Sentence::NodeIsDownBecause { .. } | Sentence::NodeIsDownReleased { .. } => (Some("Down"), None),
-            Sentence::NodeWasPaused { .. } | Sentence::NodeIsDrained { .. } => (Some("Paused"), None),
-            Sentence::NodeWasResumed { .. } | Sentence::NodeJoined { .. } | Sentence::ClusterStarts { .. } => {
+        let (state, owner) = match event.text.id() {
+            MessageKind::GroupIsOnline { owner, .. } => (Some("Online"), Some(owner)),
+            MessageKind::GroupIsPartialOnline { owner, .. } => (Some("PartialOnline"), Some(owner)),
+            MessageKind::GroupIsFailed { owner, .. } => (Some("Failed"), Some(owner)),
+            MessageKind::GroupIsOffline { .. } => (Some("Offline"), None),
+            MessageKind::GroupMoved { to, .. } | MessageKind::GroupWentAndWaits { to, .. } => (None, Some(to)),
+            MessageKind::NodeIsDownBecause { .. } | MessageKind::NodeIsDownReleased { .. } => (Some("Down"), None),
+            MessageKind::NodeWasPaused { .. } | MessageKind::NodeIsDrained { .. } => (Some("Paused"), None),
+            MessageKind::NodeWasResumed { .. } | MessageKind::NodeJoined { .. } | MessageKind::ClusterStarts { .. } => {
                 (Some("Up"), None)
             }
             _ => continue,

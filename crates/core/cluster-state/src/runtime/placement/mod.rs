@@ -12,22 +12,25 @@
 //! looks at one or two of them.
 
 pub(crate) mod affinity;
-mod company;
-mod node;
+mod constraints;
+mod eligibility;
+pub(crate) mod occupancy;
 mod order;
+pub(crate) mod preemption;
 mod preference;
+pub(crate) mod roster;
 
-use crate::runtime::roster::Place;
 use crate::state::State;
-use model::{GroupId, Message, NodeId, NodeState, say};
+use model::{GroupId, Message, NodeId, NodeState, message};
 use order::Candidates;
-use preference::{Preference, Reluctance};
+use preference::{Penalty, Preference};
+use roster::RosterEntry;
 
-pub use node::Unsuitable;
+pub use eligibility::Unsuitable;
 
 /// What the choice is made for (policies 9, choice of node).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Occasion {
+pub enum PlacementTrigger {
     /// A move by request without a target: the preferred list from its start (9.2).
     Request,
     /// After a failure: the preferred list from behind the present owner, wrapping (9.3).
@@ -36,92 +39,92 @@ pub enum Occasion {
 
 /// The outcome of a choice.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Choice {
+pub struct Placement {
     pub node: Option<NodeId>,
     /// Those that come before the chosen node but cannot take the group, or would take it less gladly.
     pub refused: Vec<(NodeId, Message)>,
 }
 
 /// Why a candidate was not taken.
-enum Passed {
+enum Rejection {
     Unsuitable(Unsuitable),
-    Reluctant(Reluctance),
+    Penalized(Penalty),
     Lacking(Message),
 }
 
 impl State {
     /// Chooses another node than the present owner.
-    pub fn plan_placement(&self, group: GroupId, occasion: Occasion) -> Choice {
-        self.plan(group, occasion, false)
+    pub fn plan_placement(&self, group: GroupId, trigger: PlacementTrigger) -> Placement {
+        self.plan(group, trigger, false)
     }
 
     /// As [`State::plan_placement`], with the affinity rules passed by (policies 9.34).
-    pub fn plan_placement_ignoring_rules(&self, group: GroupId, occasion: Occasion) -> Choice {
-        self.plan(group, occasion, true)
+    pub fn plan_placement_ignoring_rules(&self, group: GroupId, trigger: PlacementTrigger) -> Placement {
+        self.plan(group, trigger, true)
     }
 
     /// After a failure, among the nodes that have the networks of the group's addresses (policies 16.22).
-    pub(super) fn plan_placement_in_reach(&self, group: GroupId) -> Choice {
-        self.plan_among(group, Occasion::Failure, false, |node| {
+    pub(super) fn plan_placement_with_networks(&self, group: GroupId) -> Placement {
+        self.plan_among(group, PlacementTrigger::Failure, false, |node| {
             let network = self.network_missing_for(group, node)?;
-            Some(say!(HasNoInterfaceIn { network: self.config.networks[&network].name }))
+            Some(message!(HasNoInterfaceIn { network: self.config.networks[&network].name }))
         })
     }
 
-    fn plan(&self, group: GroupId, occasion: Occasion, ignore_rules: bool) -> Choice {
-        self.plan_among(group, occasion, ignore_rules, |_| None)
+    fn plan(&self, group: GroupId, trigger: PlacementTrigger, ignore_rules: bool) -> Placement {
+        self.plan_among(group, trigger, ignore_rules, |_| None)
     }
 
     /// `lacks`: what else speaks against a node, in words.
     fn plan_among(
         &self,
         group: GroupId,
-        occasion: Occasion,
+        trigger: PlacementTrigger,
         ignore_rules: bool,
         lacks: impl Fn(NodeId) -> Option<Message>,
-    ) -> Choice {
-        let Some(candidates) = Candidates::new(self, group, occasion) else { return Choice::default() };
-        let preference = Preference::new(self, group, occasion);
-        let mut passed: Vec<(NodeId, Passed)> = Vec::new();
+    ) -> Placement {
+        let Some(candidates) = Candidates::new(self, group, trigger) else { return Placement::default() };
+        let preference = Preference::new(self, group, trigger);
+        let mut rejected: Vec<(NodeId, Rejection)> = Vec::new();
         // The best so far: how gladly it would take the group, the node, and how many were passed over before it.
         let mut best: Option<(u32, NodeId, usize)> = None;
         let mut chosen = None;
-        for place in candidates {
-            let node = place.node;
-            if let Some(obstacle) = self.obstacle_at(group, place, ignore_rules) {
-                passed.push((node, Passed::Unsuitable(obstacle)));
+        for entry in candidates {
+            let node = entry.node;
+            if let Some(obstacle) = self.obstacle_at(group, entry, ignore_rules) {
+                rejected.push((node, Rejection::Unsuitable(obstacle)));
                 continue;
             }
             if let Some(lack) = lacks(node) {
-                passed.push((node, Passed::Lacking(lack)));
+                rejected.push((node, Rejection::Lacking(lack)));
                 continue;
             }
-            let Some(reluctance) = preference.reluctance(place) else {
+            let Some(penalty) = preference.penalty(entry) else {
                 chosen = Some(node);
                 break;
             };
-            if best.is_none_or(|(least, ..)| reluctance.weight < least) {
-                best = Some((reluctance.weight, node, passed.len()));
+            if best.is_none_or(|(lowest, ..)| penalty.weight < lowest) {
+                best = Some((penalty.weight, node, rejected.len()));
             }
-            passed.push((node, Passed::Reluctant(reluctance)));
+            rejected.push((node, Rejection::Penalized(penalty)));
         }
         if let (None, Some((_, node, before))) = (chosen, best) {
             chosen = Some(node);
-            passed.truncate(before);
+            rejected.truncate(before);
         }
-        let in_words = |(node, passed)| match passed {
-            Passed::Unsuitable(obstacle) => (node, say!(CandidateRefused { why: obstacle.in_words() })),
-            Passed::Reluctant(reluctance) => {
-                (node, say!(CandidateRefused { why: preference.in_words(&reluctance, node) }))
+        let describe = |(node, rejected)| match rejected {
+            Rejection::Unsuitable(obstacle) => (node, message!(CandidateRefused { why: obstacle.describe() })),
+            Rejection::Penalized(penalty) => {
+                (node, message!(CandidateRefused { why: preference.describe(&penalty, node) }))
             }
-            Passed::Lacking(lack) => (node, say!(CandidateRefused { why: lack })),
+            Rejection::Lacking(lack) => (node, message!(CandidateRefused { why: lack })),
         };
-        Choice { node: chosen, refused: passed.into_iter().map(in_words).collect() }
+        Placement { node: chosen, refused: rejected.into_iter().map(describe).collect() }
     }
 
     /// Every node but the owner, in the order in which they are asked.
-    pub(super) fn candidates_for(&self, group: GroupId, occasion: Occasion) -> Vec<NodeId> {
-        Candidates::new(self, group, occasion).into_iter().flatten().map(|place| place.node).collect()
+    pub(super) fn candidates_for(&self, group: GroupId, trigger: PlacementTrigger) -> Vec<NodeId> {
+        Candidates::new(self, group, trigger).into_iter().flatten().map(|entry| entry.node).collect()
     }
 
     /// A node to keep the group on, offline, when none can run it: an Up node before a paused one, and of each kind one with the
@@ -136,40 +139,41 @@ impl State {
         self.parking_among(group, |node| self.draining(node).is_none())
     }
 
-    fn parking_among(&self, group: GroupId, may_be: impl Fn(NodeId) -> bool) -> Option<NodeId> {
-        let rank = |place: &Place| match place.state {
-            NodeState::Up if !place.stopping => Some((0, place.avoid)),
-            NodeState::Paused if may_be(place.node) => Some((1, place.avoid)),
+    fn parking_among(&self, group: GroupId, is_allowed: impl Fn(NodeId) -> bool) -> Option<NodeId> {
+        let rank = |entry: &RosterEntry| match entry.state {
+            NodeState::Up if !entry.stopping => Some((0, entry.avoid)),
+            NodeState::Paused if is_allowed(entry.node) => Some((1, entry.avoid)),
             _ => None,
         };
-        let ranked =
-            Candidates::new(self, group, Occasion::Failure)?.filter_map(|place| Some((rank(place)?, place.node)));
+        let ranked = Candidates::new(self, group, PlacementTrigger::Failure)?
+            .filter_map(|entry| Some((rank(entry)?, entry.node)));
         ranked.min_by_key(|(rank, _)| *rank).map(|(_, node)| node)
     }
 
     /// Whether the node can take the group and would not be passed over for another one, its site aside.
-    pub(super) fn is_welcome(&self, group: GroupId, node: NodeId) -> bool {
-        let glad = |place| Preference::new(self, group, Occasion::Request).welcomes(place);
-        self.obstacle(group, node, false).is_none() && self.place(node).is_some_and(glad)
+    pub(super) fn is_good_target(&self, group: GroupId, node: NodeId) -> bool {
+        let is_unpenalized =
+            |entry| Preference::new(self, group, PlacementTrigger::Request).has_only_site_penalty(entry);
+        self.obstacle(group, node, false).is_none() && self.roster_entry(node).is_some_and(is_unpenalized)
     }
 
     /// What a node that could take the group after a failure would be passed over for, as long as there is a better one: the end of a
     /// sentence that begins with the node, and the rule.
-    pub(super) fn reluctance_of(&self, group: GroupId, node: NodeId) -> Option<(Message, &'static str)> {
-        let preference = Preference::new(self, group, Occasion::Failure);
-        let reluctance = preference.reluctance(self.place(node)?)?;
-        Some((preference.in_words(&reluctance, node), reluctance.rule()))
+    pub(super) fn penalty_of(&self, group: GroupId, node: NodeId) -> Option<(Message, &'static str)> {
+        let preference = Preference::new(self, group, PlacementTrigger::Failure);
+        let penalty = preference.penalty(self.roster_entry(node)?)?;
+        Some((preference.describe(&penalty, node), penalty.rule()))
     }
 
     /// What speaks against starting the group on the node or moving it there, whatever stands in the order; `None` if nothing
     /// does.
     pub fn obstacle(&self, group: GroupId, node: NodeId, ignore_rules: bool) -> Option<Unsuitable> {
-        self.unsuitable(group, node).or_else(|| self.bad_company(group, node, ignore_rules))
+        self.unsuitable(group, node).or_else(|| self.colocation_conflict(group, node, ignore_rules))
     }
 
-    fn obstacle_at(&self, group: GroupId, place: &Place, ignore_rules: bool) -> Option<Unsuitable> {
-        let of_node =
-            node::of_state(place.state, place.stopping).or_else(|| self.not_possible_owner(group, place.node));
-        of_node.or_else(|| self.bad_company(group, place.node, ignore_rules))
+    fn obstacle_at(&self, group: GroupId, entry: &RosterEntry, ignore_rules: bool) -> Option<Unsuitable> {
+        let of_node = eligibility::state_obstacle(entry.state, entry.stopping)
+            .or_else(|| self.not_possible_owner(group, entry.node));
+        of_node.or_else(|| self.colocation_conflict(group, entry.node, ignore_rules))
     }
 }

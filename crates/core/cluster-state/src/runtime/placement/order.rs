@@ -1,15 +1,15 @@
 //! The order in which nodes are asked (policies 9.2 to 9.4): the preferred list, then the rest.
 
-use super::Occasion;
-use crate::drawing::Drawing;
-use crate::runtime::roster::Place;
+use super::PlacementTrigger;
+use crate::hash::StableHash;
+use crate::runtime::placement::roster::RosterEntry;
 use crate::state::State;
 use model::{Epoch, GroupId, Guid, NodeId};
 use std::vec::IntoIter;
 
 /// Every node but the owner, best first. Nodes behind the preferred list draw their lots when it is their turn.
 pub(super) struct Candidates<'a> {
-    places: &'a [Place],
+    roster: &'a [RosterEntry],
     owner: NodeId,
     preferred: IntoIter<NodeId>,
     rest: Rest,
@@ -17,45 +17,45 @@ pub(super) struct Candidates<'a> {
 
 enum Rest {
     /// The preferred list is still being asked.
-    Later {
+    Pending {
         preferred: Vec<NodeId>,
-        by_lot: Option<Lots>,
+        shuffle: Option<Shuffle>,
     },
     /// Positions among the places, each with its lot.
-    Drawn(Vec<(u64, usize)>),
+    Shuffled(Vec<(u64, usize)>),
     InOrder(IntoIter<usize>),
 }
 
 impl<'a> Candidates<'a> {
     /// `None` for a group that is not there.
-    pub fn new(state: &'a State, group: GroupId, occasion: Occasion) -> Option<Candidates<'a>> {
+    pub fn new(state: &'a State, group: GroupId, trigger: PlacementTrigger) -> Option<Candidates<'a>> {
         let (config, runtime) = (state.config.groups.get(&group)?, state.runtime.groups.get(&group)?);
         let owner = runtime.owner;
-        let preferred = match occasion {
-            Occasion::Request => config.preferred_owners.clone(),
-            Occasion::Failure => behind(owner, &config.preferred_owners),
+        let preferred = match trigger {
+            PlacementTrigger::Request => config.preferred_owners.clone(),
+            PlacementTrigger::Failure => rotate_after(owner, &config.preferred_owners),
         };
         let cluster = &state.config.cluster;
-        let by_lot =
-            (!cluster.disable_preferred_owner_randomization).then(|| Lots::new(cluster.instance, group, runtime.epoch));
+        let shuffle = (!cluster.disable_preferred_owner_randomization)
+            .then(|| Shuffle::new(cluster.instance, group, runtime.epoch));
         Some(Candidates {
-            places: &state.roster,
+            roster: &state.roster,
             owner,
             preferred: preferred.clone().into_iter(),
-            rest: Rest::Later { preferred, by_lot },
+            rest: Rest::Pending { preferred, shuffle },
         })
     }
 
-    fn begin_rest(&mut self) {
-        let Rest::Later { preferred, by_lot } = &self.rest else { return };
-        let listed = |place: &Place| place.node == self.owner || preferred.contains(&place.node);
-        let positions = self.places.iter().enumerate().filter(|(_, place)| !listed(place));
-        self.rest = match by_lot {
-            Some(lots) => Rest::Drawn(positions.map(|(at, place)| (lots.draw(place.node), at)).collect()),
+    fn order_rest(&mut self) {
+        let Rest::Pending { preferred, shuffle } = &self.rest else { return };
+        let listed = |entry: &RosterEntry| entry.node == self.owner || preferred.contains(&entry.node);
+        let positions = self.roster.iter().enumerate().filter(|(_, entry)| !listed(entry));
+        self.rest = match shuffle {
+            Some(order) => Rest::Shuffled(positions.map(|(at, entry)| (order.rank(entry.node), at)).collect()),
             None => {
-                let behind_owner = self.places.partition_point(|place| place.node <= self.owner);
+                let after_owner = self.roster.partition_point(|entry| entry.node <= self.owner);
                 let mut positions: Vec<usize> = positions.map(|(at, _)| at).collect();
-                positions.sort_by_key(|at| (*at < behind_owner, *at));
+                positions.sort_by_key(|at| (*at < after_owner, *at));
                 Rest::InOrder(positions.into_iter())
             }
         };
@@ -63,49 +63,49 @@ impl<'a> Candidates<'a> {
 }
 
 impl<'a> Iterator for Candidates<'a> {
-    type Item = &'a Place;
+    type Item = &'a RosterEntry;
 
-    fn next(&mut self) -> Option<&'a Place> {
+    fn next(&mut self) -> Option<&'a RosterEntry> {
         for node in self.preferred.by_ref() {
             if node == self.owner {
                 continue;
             }
-            if let Ok(position) = self.places.binary_search_by_key(&node, |place| place.node) {
-                return Some(&self.places[position]);
+            if let Ok(position) = self.roster.binary_search_by_key(&node, |entry| entry.node) {
+                return Some(&self.roster[position]);
             }
         }
         let position = match &mut self.rest {
-            Rest::Later { .. } => {
-                self.begin_rest();
+            Rest::Pending { .. } => {
+                self.order_rest();
                 return self.next();
             }
-            Rest::Drawn(lots) => {
-                let (least, _) = lots.iter().enumerate().min_by_key(|(_, lot)| **lot)?;
-                lots.swap_remove(least).1
+            Rest::Shuffled(ranks) => {
+                let (lowest, _) = ranks.iter().enumerate().min_by_key(|(_, rank)| **rank)?;
+                ranks.swap_remove(lowest).1
             }
             Rest::InOrder(positions) => positions.next()?,
         };
-        Some(&self.places[position])
+        Some(&self.roster[position])
     }
 }
 
 /// The list from behind `owner`, wrapping; from its start when the owner is not in it.
-fn behind(owner: NodeId, list: &[NodeId]) -> Vec<NodeId> {
+fn rotate_after(owner: NodeId, list: &[NodeId]) -> Vec<NodeId> {
     let start = list.iter().position(|node| *node == owner).map_or(0, |position| position + 1);
     list[start..].iter().chain(&list[..start]).copied().collect()
 }
 
 /// The lots of one choice (policies 9.4). The seed is the cluster's own id, and the epoch makes each move draw again.
 #[derive(Clone, Copy)]
-struct Lots(Drawing);
+struct Shuffle(StableHash);
 
-impl Lots {
-    fn new(instance: Guid, group: GroupId, epoch: Epoch) -> Lots {
-        Lots(Drawing::new(&instance.0).and(&group.0.0).and(&epoch.0.to_le_bytes()))
+impl Shuffle {
+    fn new(instance: Guid, group: GroupId, epoch: Epoch) -> Shuffle {
+        Shuffle(StableHash::new(&instance.0).update(&group.0.0).update(&epoch.0.to_le_bytes()))
     }
 
-    fn draw(self, node: NodeId) -> u64 {
-        self.0.and(&node.0.to_le_bytes()).number()
+    fn rank(self, node: NodeId) -> u64 {
+        self.0.update(&node.0.to_le_bytes()).finish()
     }
 }
 
@@ -114,21 +114,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_list_goes_on_behind_the_owner_and_wraps() {
+    fn preferred_list_continues_after_the_owner_and_wraps() {
         let list = [NodeId(1), NodeId(2), NodeId(3)];
-        assert_eq!(behind(NodeId(2), &list), [NodeId(3), NodeId(1), NodeId(2)]);
-        assert_eq!(behind(NodeId(9), &list), list);
-        assert_eq!(behind(NodeId(9), &[]), []);
+        assert_eq!(rotate_after(NodeId(2), &list), [NodeId(3), NodeId(1), NodeId(2)]);
+        assert_eq!(rotate_after(NodeId(9), &list), list);
+        assert_eq!(rotate_after(NodeId(9), &[]), []);
     }
 
     #[test]
-    fn lots_spread_groups_over_the_nodes() {
+    fn shuffle_spreads_groups_evenly() {
         let mut taken = [0; 4];
         for number in 0..4_000_u32 {
             let mut bytes = [0; 16];
             bytes[..4].copy_from_slice(&number.to_le_bytes());
-            let lots = Lots::new(Guid([7; 16]), GroupId(Guid(bytes)), Epoch(1));
-            let winner = (1..=4).min_by_key(|node| lots.draw(NodeId(*node))).unwrap();
+            let ranks = Shuffle::new(Guid([7; 16]), GroupId(Guid(bytes)), Epoch(1));
+            let winner = (1..=4).min_by_key(|node| ranks.rank(NodeId(*node))).unwrap();
             taken[winner as usize - 1] += 1;
         }
         assert!(taken.iter().all(|count| (900..1_100).contains(count)), "{taken:?}");

@@ -7,12 +7,12 @@ use model::checkpoint::{Checkpoint, FileImage, SavedFile};
 /// The message of a report is its file.
 pub(crate) fn with_files(mut reports: Reports) -> Reports {
     for report in reports.reports.iter_mut().filter(|report| report.status == ReportStatus::Saved) {
-        report.file = Some(file(&std::mem::take(&mut report.message)).into());
+        report.file = Some(parse_file(&std::mem::take(&mut report.message)).into());
     }
     reports
 }
 
-fn file(text: &str) -> SavedFile {
+fn parse_file(text: &str) -> SavedFile {
     if let Some((path, content)) = text.split_once('=') {
         let content = content.to_owned().into();
         let image = FileImage { content, mode: 0o640, owner: "root".into(), group: "web".into() };
@@ -23,13 +23,13 @@ fn file(text: &str) -> SavedFile {
 }
 
 /// As a resource host is told it.
-pub(crate) fn in_words(file: &Checkpoint) -> String {
-    let whose = if file.is_own { "of this node" } else { "of another node" };
-    match &file.image {
-        None => format!("file {}, never saved", file.path),
+pub(crate) fn describe(checkpoint: &Checkpoint) -> String {
+    let origin = if checkpoint.is_own { "of this node" } else { "of another node" };
+    match &checkpoint.image {
+        None => format!("file {}, never saved", checkpoint.path),
         Some(FileImage { content, mode, owner, group }) => {
             let text = String::from_utf8_lossy(content);
-            format!("file {} {whose}, {mode:o} {owner}:{group}: {text}", file.path)
+            format!("file {} {origin}, {mode:o} {owner}:{group}: {text}", checkpoint.path)
         }
     }
 }

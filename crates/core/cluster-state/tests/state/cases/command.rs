@@ -1,7 +1,7 @@
 //! From the words of a step to the command it stands for.
 
-use super::words::{Words, duration_ms, steps};
-use super::{checkpoints, described, networks, services, sets, together, volumes};
+use super::tokenizer::{Tokens, duration_ms, steps};
+use super::{checkpoints, descriptions, networks, services, sets, transactions, volumes};
 use crate::world::World;
 use api::keys::Object;
 use cluster_state::command::{
@@ -9,7 +9,7 @@ use cluster_state::command::{
     GroupSetCommand, LogCommand, MemberCommand, NetworkCommand, NewNode, NodeCommand, PropertyChange, PropertyScope,
     RegistryCommand, ReportStatus, ResourceCommand, ResourceTypeCommand,
 };
-use cluster_state::runtime::comparison::{PARTS, part_of};
+use cluster_state::runtime::cluster::comparison::{PARTS, part_of};
 use model::ObjectKind;
 use model::property::{self, Property, Syntax};
 use model::{
@@ -22,140 +22,145 @@ type Parsed<T = Command> = Result<T, String>;
 /// The type of a resource when a step names none.
 const DEFAULT_TYPE: &str = "Generic Application";
 
-pub(crate) fn parse(world: &mut World, first: &str, words: &mut Words) -> Parsed<LogCommand> {
+pub(crate) fn parse(world: &mut World, first: &str, tokens: &mut Tokens) -> Parsed<LogCommand> {
     match first {
         "form" => {
-            let name = words.next("the cluster's name")?;
-            let nodes = words.rest();
+            let name = tokens.next("the cluster's name")?;
+            let nodes = tokens.rest();
             Ok(world.form(&name, nodes))
         }
         "request" => {
-            let number = words.next("a number")?.parse().map_err(|_| "a request has a number")?;
+            let number = tokens.next("a number")?.parse().map_err(|_| "a request has a number")?;
             world.request = Some(RequestId(number));
-            if let Some(ago) = words.behind("after")? {
+            if let Some(ago) = tokens.value_after("after")? {
                 world.asked_ms_ago = duration_ms(&ago)?;
             }
-            let first = words.next("a command")?;
-            parse(world, &first, words)
+            let first = tokens.next("a command")?;
+            parse(world, &first, tokens)
         }
         "because" => {
-            world.reason = Reason::new(&words.next("a reason")?);
-            parse(world, &words.next("a command")?, words)
+            world.reason = Reason::new(&tokens.next("a reason")?);
+            parse(world, &tokens.next("a command")?, tokens)
         }
         "as" => {
-            world.requester = model::Requester::from_parts(words.next("an account")?, "laptop".into());
-            parse(world, &words.next("a command")?, words)
+            world.requester = model::Requester::from_parts(tokens.next("an account")?, "laptop".into());
+            parse(world, &tokens.next("a command")?, tokens)
         }
         "planned" => {
-            let next_event = world.state.next_event() - u64::from(words.take("before-the-last-event"));
-            Ok(LogCommand::Planned { next_event, command: asked(world, &words.next("a command")?, words)? })
+            let next_event = world.state.next_event() - u64::from(tokens.accept("before-the-last-event"));
+            Ok(LogCommand::Planned { next_event, command: parse_request(world, &tokens.next("a command")?, tokens)? })
         }
         "witness-latency" => {
-            let ms = words.next("a time")?.parse().map_err(|_| "a latency is so many ms")?;
+            let ms = tokens.next("a time")?.parse().map_err(|_| "a latency is so many ms")?;
             Ok(MemberCommand::WitnessLatency { ms }.into())
         }
         "tick" => Ok(LogCommand::Tick),
         "compare" => Ok(LogCommand::Member(MemberCommand::Compare)),
-        "node" => node(world, words),
-        "vault" => sets::vault(world, words),
-        "report" => report(world, words),
-        "adapters" => networks::adapters(world, words),
-        "unreached" => networks::unreached(world, words),
-        _ => asked(world, first, words).map(LogCommand::Asked),
+        "node" => node(world, tokens),
+        "vault" => sets::vault(world, tokens),
+        "report" => report(world, tokens),
+        "adapters" => networks::adapters(world, tokens),
+        "unreached" => networks::unreached(world, tokens),
+        _ => parse_request(world, first, tokens).map(LogCommand::Client),
     }
 }
 
 /// What a client asks for.
-pub(crate) fn asked(world: &mut World, first: &str, words: &mut Words) -> Parsed {
+pub(crate) fn parse_request(world: &mut World, first: &str, tokens: &mut Tokens) -> Parsed {
     match first {
-        "group" => create_group(world, words),
-        "resource" => create_resource(world, words),
-        "type" => create_type(words),
-        "group-set" => sets::create(world, words),
-        "availability-set" => sets::create_availability_set(world, words),
-        "set-place" | "set-remote" | "set-unremote" => sets::change(first, words),
-        "set-add" | "set-remove" | "set-depend" | "set-undepend" | "set-depends" => sets::change(first, words),
-        "group-depend" | "group-undepend" | "group-depends" => sets::depend(first, words),
-        "upgrade" => sets::upgrade(words),
-        "fault" => sets::fault(words),
+        "group" => create_group(world, tokens),
+        "resource" => create_resource(world, tokens),
+        "type" => create_type(tokens),
+        "group-set" => sets::create(world, tokens),
+        "availability-set" => sets::create_availability_set(world, tokens),
+        "set-place" | "set-remote" | "set-unremote" => sets::change(first, tokens),
+        "set-add" | "set-remove" | "set-depend" | "set-undepend" | "set-depends" => sets::change(first, tokens),
+        "group-depend" | "group-undepend" | "group-depends" => sets::depend(first, tokens),
+        "upgrade" => sets::upgrade(tokens),
+        "fault" => sets::fault(tokens),
         "witness" => {
-            let resource = words.next("a resource")?;
+            let resource = tokens.next("a resource")?;
             let resource = if resource == "none" { String::new() } else { resource };
             Ok(Command::Cluster(ClusterCommand::SetWitness { resource }))
         }
         "shut-down" => Ok(Command::Cluster(ClusterCommand::Shutdown)),
         "destroy" => Ok(Command::Cluster(ClusterCommand::Destroy)),
         "online" | "offline" | "move" | "cancel" | "restart" | "fail" | "maintain" | "unmaintain" => {
-            operate(first, words)
+            operate(first, tokens)
         }
-        "delete" | "rename" => name_or_delete(first, words),
-        "affinity" => affinity(world, words),
-        "fault-domain" => fault_domain(world, words),
-        "set" | "unset" => set(world, first == "set", words),
+        "delete" | "rename" => rename_or_delete(first, tokens),
+        "affinity" => affinity(world, tokens),
+        "fault-domain" => fault_domain(world, tokens),
+        "set" | "unset" => set(world, first == "set", tokens),
         "preferred" => {
-            let group = words.next("a group")?;
-            Ok(Command::Group(GroupCommand::SetPreferredOwners { group, nodes: words.rest() }))
+            let group = tokens.next("a group")?;
+            Ok(Command::Group(GroupCommand::SetPreferredOwners { group, nodes: tokens.rest() }))
         }
-        "depend" | "undepend" | "depends" | "allow" | "disallow" | "change-group" => relate(first, words),
-        "reg" => registry(words),
-        "batch" => batch(words),
-        "together" => together::parse(world, words),
+        "depend" | "undepend" | "depends" | "allow" | "disallow" | "change-group" => relate(first, tokens),
+        "reg" => registry(tokens),
+        "batch" => batch(tokens),
+        "together" => transactions::parse(world, tokens),
         other => Err(format!("no step begins with {other:?}")),
     }
 }
 
-fn node(world: &mut World, words: &mut Words) -> Parsed<LogCommand> {
-    let name = words.next("a node")?;
-    let what = words.next("what the node does")?;
-    let asked = |command: NodeCommand| Ok(LogCommand::Asked(Command::Node(command)));
+fn node(world: &mut World, tokens: &mut Tokens) -> Parsed<LogCommand> {
+    let name = tokens.next("a node")?;
+    let what = tokens.next("what the node does")?;
+    let request = |command: NodeCommand| Ok(LogCommand::Client(Command::Node(command)));
     let command = match what.as_str() {
         "add" => {
-            let id = words.behind("id")?.map_or(Ok(world.state.free_node_id().0), |id| id.parse());
-            let storage = number_behind(words, "storage")?;
+            let id = tokens.value_after("id")?.map_or(Ok(world.state.free_node_id().0), |id| id.parse());
+            let storage = number_after(tokens, "storage")?;
             MemberCommand::Add(NewNode { storage, ..new_node(id.map_err(|_| "an id is a number")?, &name) })
         }
-        "pause" => return asked(NodeCommand::Pause { node: name }),
-        "resume" => return asked(NodeCommand::Resume { node: name, failback: number_behind(words, "failback")? }),
+        "pause" => return request(NodeCommand::Pause { node: name }),
+        "resume" => return request(NodeCommand::Resume { node: name, failback: number_after(tokens, "failback")? }),
         "drain" => {
-            return asked(NodeCommand::Drain {
+            return request(NodeCommand::Drain {
                 node: name,
-                target: words.behind("to")?,
-                flags: number_behind(words, "flags")?,
+                target: tokens.value_after("to")?,
+                flags: number_after(tokens, "flags")?,
             });
         }
         "stopping" => {
             let node = world.node(&name)?;
-            MemberCommand::Stopping { node, incarnation: world.life(node, words.take("earlier-life")) }
+            MemberCommand::Stopping { node, incarnation: world.incarnation(node, tokens.accept("earlier-life")) }
         }
-        "clear-quarantine" => return asked(NodeCommand::ClearQuarantine { node: name }),
-        "confirm-off" => return asked(NodeCommand::ConfirmOff { node: name }),
+        "clear-quarantine" => return request(NodeCommand::ClearQuarantine { node: name }),
+        "confirm-off" => return request(NodeCommand::ConfirmOff { node: name }),
         "switched-off" => {
             let node = world.node(&name)?;
-            let life = (!words.take("down")).then(|| world.life(node, words.take("earlier-life")));
-            MemberCommand::SwitchedOff { node, incarnation: life }
+            let fenced = (!tokens.accept("down")).then(|| world.incarnation(node, tokens.accept("earlier-life")));
+            MemberCommand::PoweredOff { node, incarnation: fenced }
         }
-        "describes" => described::describes(world, world.node(&name)?, words)?,
-        "ran-beside" => services::ran_beside(world, world.node(&name)?, words)?,
-        "copied" => services::memory_copied(world, world.node(&name)?, words)?,
-        "lacks-volumes" => volumes::lacks(world, world.node(&name)?, words)?,
+        "describes" => descriptions::describes(world, world.node(&name)?, tokens)?,
+        "ran-beside" => services::ran_beside(world, world.node(&name)?, tokens)?,
+        "copied" => services::memory_copied(world, world.node(&name)?, tokens)?,
+        "lacks-volumes" => volumes::lacks(world, world.node(&name)?, tokens)?,
         "evict" => MemberCommand::Evict { node: name },
-        "digest" => digest(world, world.node(&name)?, words)?,
+        "digest" => digest(world, world.node(&name)?, tokens)?,
         "join" => {
             let node = world.node(&name)?;
-            let ignore = words.take("ignore-persistent-state");
-            world.lost_lease = words.take("lost-lease");
-            return Ok(match sets::versions(words)? {
+            let ignore = tokens.accept("ignore-persistent-state");
+            world.lost_lease = tokens.accept("lost-lease");
+            return Ok(match sets::versions(tokens)? {
                 Some(versions) => world.join_with(node, ignore, versions),
                 None => world.join(node, ignore),
             });
         }
         "down" => {
-            let cause = if words.take("restarted") { DownCause::Restarted } else { DownCause::LeaseExpired };
+            let cause = if tokens.accept("restarted") { DownCause::Restarted } else { DownCause::LeaseExpired };
             let node = world.node(&name)?;
-            MemberCommand::Down { node, incarnation: world.life(node, words.take("earlier-life")), cause, silent_ms: 0 }
+            MemberCommand::Down {
+                node,
+                incarnation: world.incarnation(node, tokens.accept("earlier-life")),
+                cause,
+                silent_ms: 0,
+            }
         }
-        "released" => released(world, world.node(&name)?, words)?,
-        "hand-over" | "handed-over" => hand_over(world, world.node(&name)?, &what, words)?,
+        "released" => released(world, world.node(&name)?, tokens)?,
+        "hand-over" | "handed-over" => hand_over(world, world.node(&name)?, &what, tokens)?,
         other => return Err(format!("a node does not {other:?}")),
     };
     Ok(LogCommand::Member(command))
@@ -163,12 +168,12 @@ fn node(world: &mut World, words: &mut Words) -> Parsed<LogCommand> {
 
 /// `digest [VERSION] [other GROUP ...] [earlier-life]`: the state of a node after the entry that was asked about, in which these groups are other
 /// than elsewhere.
-fn digest(world: &World, node: NodeId, words: &mut Words) -> Parsed<MemberCommand> {
-    let incarnation = world.life(node, words.take("earlier-life"));
-    let version = words.until(&["other"]).into_iter().next().unwrap_or_else(|| "0.1.0".into());
+fn digest(world: &World, node: NodeId, tokens: &mut Tokens) -> Parsed<MemberCommand> {
+    let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
+    let version = tokens.take_until(&["other"]).into_iter().next().unwrap_or_else(|| "0.1.0".into());
     let mut parts = vec![7; PARTS];
-    if words.take("other") {
-        for group in words.rest() {
+    if tokens.accept("other") {
+        for group in tokens.rest() {
             let group = world.state.resolve_group(&group).map_err(|refused| refused.to_string())?;
             parts[part_of(&Object::Group(group).path())] = 8;
         }
@@ -178,36 +183,36 @@ fn digest(world: &World, node: NodeId, words: &mut Words) -> Parsed<MemberComman
 }
 
 /// `hand-over [MS] [number N] [earlier-life]`, `handed-over [VERSION] [number N] [earlier-life]`
-fn hand_over(world: &World, node: NodeId, what: &str, words: &mut Words) -> Parsed<MemberCommand> {
-    let said = words.until(&["number", "earlier-life"]).into_iter().next();
+fn hand_over(world: &World, node: NodeId, what: &str, tokens: &mut Tokens) -> Parsed<MemberCommand> {
+    let argument = tokens.take_until(&["number", "earlier-life"]).into_iter().next();
     let number =
-        words.behind("number")?.map_or(Ok(1), |number| number.parse()).map_err(|_| "a hand-over has a number")?;
-    let incarnation = world.life(node, words.take("earlier-life"));
+        tokens.value_after("number")?.map_or(Ok(1), |number| number.parse()).map_err(|_| "a hand-over has a number")?;
+    let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
     Ok(if what == "hand-over" {
-        let lease_ms = said.map_or(Ok(10_000), |ms| ms.parse()).map_err(|_| "a lease is so many ms")?;
+        let lease_ms = argument.map_or(Ok(10_000), |ms| ms.parse()).map_err(|_| "a lease is so many ms")?;
         MemberCommand::HandOver { node, incarnation, number, lease_ms }
     } else {
-        let version = said.unwrap_or_else(|| "0.1.0".into());
-        let versions = model::level::THIS_PROGRAM;
+        let version = argument.unwrap_or_else(|| "0.1.0".into());
+        let versions = model::level::SUPPORTED_VERSIONS;
         MemberCommand::HandedOver { node, incarnation, number, version, versions }
     })
 }
 
 /// `released [died|lease-ended|stopped] [earlier-life] [GROUP@EPOCH|GROUP@left ...|nothing]`; without a list, exactly what the host ran.
-fn released(world: &World, node: NodeId, words: &mut Words) -> Parsed<MemberCommand> {
+fn released(world: &World, node: NodeId, tokens: &mut Tokens) -> Parsed<MemberCommand> {
     let cause = match () {
-        () if words.take("stopped") => ReleaseCause::Stopped,
-        () if words.take("lease-ended") => ReleaseCause::LeaseEnded,
+        () if tokens.accept("stopped") => ReleaseCause::Stopped,
+        () if tokens.accept("lease-ended") => ReleaseCause::LeaseEnded,
         () => {
-            words.take("died");
+            tokens.accept("died");
             ReleaseCause::ServiceDied
         }
     };
-    let incarnation = world.life(node, words.take("earlier-life"));
-    let listed = words.rest();
+    let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
+    let listed = tokens.rest();
     let mut groups = Vec::new();
     if listed.is_empty() {
-        for wanted in world.state.wanted(node) {
+        for wanted in world.state.assignments(node) {
             if !groups.contains(&(wanted.group, wanted.epoch)) {
                 groups.push((wanted.group, wanted.epoch));
             }
@@ -223,7 +228,7 @@ fn released(world: &World, node: NodeId, words: &mut Words) -> Parsed<MemberComm
         }
     }
     // The core group's host is healthy and leaves nothing out.
-    for wanted in world.state.wanted(node) {
+    for wanted in world.state.assignments(node) {
         let core = world.state.config().resources.get(&wanted.resource).is_some_and(|resource| resource.core);
         if core && !groups.contains(&(wanted.group, wanted.epoch)) {
             groups.push((wanted.group, wanted.epoch));
@@ -233,43 +238,43 @@ fn released(world: &World, node: NodeId, words: &mut Words) -> Parsed<MemberComm
 }
 
 /// `group NAME [type N] [on NODE] [with-id-of GROUP]`
-fn create_group(world: &mut World, words: &mut Words) -> Parsed {
-    let name = words.next("a name")?;
-    let group_type = words.behind("type")?.map_or(Ok(9999), |number| number.parse());
-    let owner = words.behind("on")?.map_or(Ok(NodeId(1)), |node| world.node(&node))?;
-    let id = words.behind("with-id-of")?.map(|group| world.group(&group)).transpose()?;
+fn create_group(world: &mut World, tokens: &mut Tokens) -> Parsed {
+    let name = tokens.next("a name")?;
+    let group_type = tokens.value_after("type")?.map_or(Ok(9999), |number| number.parse());
+    let owner = tokens.value_after("on")?.map_or(Ok(NodeId(1)), |node| world.node(&node))?;
+    let id = tokens.value_after("with-id-of")?.map(|group| world.group(&group)).transpose()?;
     let id = id.unwrap_or_else(|| GroupId(world.new_guid()));
     let group_type = group_type.map_err(|_| "a group type is a number")?;
     Ok(Command::Group(GroupCommand::Create { id, name, group_type, owner }))
 }
 
 /// `resource NAME in GROUP [type TYPE] [own-host] [with-id-of RESOURCE]`
-fn create_resource(world: &mut World, words: &mut Words) -> Parsed {
-    let name = words.next("a name")?;
-    let group = words.behind("in")?.ok_or("a resource is created `in GROUP`")?;
-    let type_name = words.behind("type")?.unwrap_or_else(|| DEFAULT_TYPE.into());
-    let separate_monitor = words.take("own-host");
-    let id = words.behind("with-id-of")?.map(|resource| world.resource(&resource)).transpose()?;
+fn create_resource(world: &mut World, tokens: &mut Tokens) -> Parsed {
+    let name = tokens.next("a name")?;
+    let group = tokens.value_after("in")?.ok_or("a resource is created `in GROUP`")?;
+    let type_name = tokens.value_after("type")?.unwrap_or_else(|| DEFAULT_TYPE.into());
+    let separate_monitor = tokens.accept("own-host");
+    let id = tokens.value_after("with-id-of")?.map(|resource| world.resource(&resource)).transpose()?;
     let id = id.unwrap_or_else(|| ResourceId(world.new_guid()));
     Ok(Command::Resource(ResourceCommand::Create { id, group, name, type_name, separate_monitor }))
 }
 
 /// `type NAME [display NAME] [dll NAME] [looks-alive MS] [is-alive MS]`
-fn create_type(words: &mut Words) -> Parsed {
-    let name = words.next("a name")?;
-    let display_name = words.behind("display")?.unwrap_or_else(|| name.clone());
-    let dll_name = words.behind("dll")?.unwrap_or_else(|| "library".into());
+fn create_type(tokens: &mut Tokens) -> Parsed {
+    let name = tokens.next("a name")?;
+    let display_name = tokens.value_after("display")?.unwrap_or_else(|| name.clone());
+    let dll_name = tokens.value_after("dll")?.unwrap_or_else(|| "library".into());
     let number = |text: Option<String>| text.map_or(Ok(0), |text| text.parse()).map_err(|_| "not a number".to_owned());
-    let looks_alive_ms = number(words.behind("looks-alive")?)?;
-    let is_alive_ms = number(words.behind("is-alive")?)?;
+    let looks_alive_ms = number(tokens.value_after("looks-alive")?)?;
+    let is_alive_ms = number(tokens.value_after("is-alive")?)?;
     Ok(Command::ResourceType(ResourceTypeCommand::Create { name, display_name, dll_name, looks_alive_ms, is_alive_ms }))
 }
 
 /// `report RESOURCE STATUS [MESSAGE] [code N] [from NODE] [earlier-life] [epoch N] [attempt N] [sequence N]`; what is not
 /// said is what the state expects next.
-fn report(world: &World, words: &mut Words) -> Parsed<LogCommand> {
-    let resource = world.resource(&words.next("a resource")?)?;
-    let status = match words.next("a status")?.as_str() {
+fn report(world: &World, tokens: &mut Tokens) -> Parsed<LogCommand> {
+    let resource = world.resource(&tokens.next("a resource")?)?;
+    let status = match tokens.next("a status")?.as_str() {
         "online" => ReportStatus::Online,
         "offline" => ReportStatus::Offline,
         "handed-over" => ReportStatus::HandedOver,
@@ -287,25 +292,25 @@ fn report(world: &World, words: &mut Words) -> Parsed<LogCommand> {
     let mut reports = world.report(resource, status)?;
     const KEYWORDS: [&str; 6] = ["code", "from", "earlier-life", "epoch", "attempt", "sequence"];
     let report = &mut reports.reports[0];
-    report.message = words.until(&KEYWORDS).join(" ");
+    report.message = tokens.take_until(&KEYWORDS).join(" ");
     let number = |text: String| text.parse::<u64>().map_err(|_| format!("not a number: {text}"));
-    if let Some(code) = words.behind("code")? {
+    if let Some(code) = tokens.value_after("code")? {
         report.code = number(code)? as u32;
     }
-    if let Some(node) = words.behind("from")? {
+    if let Some(node) = tokens.value_after("from")? {
         reports.node = world.node(&node)?;
-        reports.incarnation = world.life(reports.node, false);
+        reports.incarnation = world.incarnation(reports.node, false);
     }
-    if words.take("earlier-life") {
-        reports.incarnation = world.life(reports.node, true);
+    if tokens.accept("earlier-life") {
+        reports.incarnation = world.incarnation(reports.node, true);
     }
-    if let Some(epoch) = words.behind("epoch")? {
+    if let Some(epoch) = tokens.value_after("epoch")? {
         report.epoch = Epoch(number(epoch)?);
     }
-    if let Some(attempt) = words.behind("attempt")? {
+    if let Some(attempt) = tokens.value_after("attempt")? {
         report.attempt = Attempt(number(attempt)?);
     }
-    if let Some(sequence) = words.behind("sequence")? {
+    if let Some(sequence) = tokens.value_after("sequence")? {
         report.sequence = number(sequence)?;
     }
     Ok(LogCommand::Reports(checkpoints::with_files(reports)))
@@ -313,19 +318,19 @@ fn report(world: &World, words: &mut Words) -> Parsed<LogCommand> {
 
 /// `online|offline|move|cancel group NAME [on|to NODE] [flags N] [with TYPE VALUE]`,
 /// `online|offline|restart|fail|maintain|unmaintain resource NAME [flags N]`
-fn operate(verb: &str, words: &mut Words) -> Parsed {
-    let kind = words.next("group or resource")?;
-    let name = words.next("a name")?;
-    let node = words.behind("on")?.or(words.behind("to")?);
-    let flags = number_behind(words, "flags")?;
+fn operate(verb: &str, tokens: &mut Tokens) -> Parsed {
+    let kind = tokens.next("group or resource")?;
+    let name = tokens.next("a name")?;
+    let node = tokens.value_after("on")?.or(tokens.value_after("to")?);
+    let flags = number_after(tokens, "flags")?;
     let command = match (verb, kind.as_str()) {
         ("online", "group") => Command::Group(GroupCommand::Online { group: name, node, flags }),
         ("offline", "group") => Command::Group(GroupCommand::Offline { group: name, flags }),
         ("cancel", "group") => Command::Group(GroupCommand::Cancel { group: name, flags }),
         ("move", "group") => {
             let mut parameters = Vec::new();
-            while let Some(of_type) = words.behind("with")? {
-                parameters.push((of_type, value(None, &words.next("a value")?)?));
+            while let Some(of_type) = tokens.value_after("with")? {
+                parameters.push((of_type, value(None, &tokens.next("a value")?)?));
             }
             Command::Group(GroupCommand::Move { group: name, node, flags, parameters })
         }
@@ -341,8 +346,8 @@ fn operate(verb: &str, words: &mut Words) -> Parsed {
 }
 
 /// The number behind a keyword, in decimal or as `0x..`; 0 without it.
-fn number_behind(words: &mut Words, keyword: &str) -> Parsed<u32> {
-    let Some(text) = words.behind(keyword)? else { return Ok(0) };
+fn number_after(tokens: &mut Tokens, keyword: &str) -> Parsed<u32> {
+    let Some(text) = tokens.value_after(keyword)? else { return Ok(0) };
     match value(None, &text)? {
         Value::Dword(number) => Ok(number),
         _ => Err(format!("not a number: {text}")),
@@ -350,24 +355,24 @@ fn number_behind(words: &mut Words, keyword: &str) -> Parsed<u32> {
 }
 
 /// `delete group NAME [force]`, `delete resource|type NAME`, `rename group|resource NAME NEW`, `rename cluster NEW`
-fn name_or_delete(verb: &str, words: &mut Words) -> Parsed {
-    let kind = words.next("a kind of object")?;
-    let name = words.next("a name")?;
+fn rename_or_delete(verb: &str, tokens: &mut Tokens) -> Parsed {
+    let kind = tokens.next("a kind of object")?;
+    let name = tokens.next("a name")?;
     let command = match (verb, kind.as_str()) {
-        ("delete", "group") => Command::Group(GroupCommand::Delete { group: name, force: words.take("force") }),
+        ("delete", "group") => Command::Group(GroupCommand::Delete { group: name, force: tokens.accept("force") }),
         ("delete", "resource") => Command::Resource(ResourceCommand::Delete { resource: name }),
         ("delete", "group-set") => Command::GroupSet(GroupSetCommand::Delete { set: name }),
         ("rename", "group-set") => {
-            Command::GroupSet(GroupSetCommand::Rename { set: name, name: words.next("a new name")? })
+            Command::GroupSet(GroupSetCommand::Rename { set: name, name: tokens.next("a new name")? })
         }
         ("delete", "type") => Command::ResourceType(ResourceTypeCommand::Delete { type_name: name }),
         ("rename", "network") => {
-            Command::Network(NetworkCommand::Rename { network: name, name: words.next("a new name")? })
+            Command::Network(NetworkCommand::Rename { network: name, name: tokens.next("a new name")? })
         }
         ("rename", "cluster") => Command::Cluster(ClusterCommand::Rename { name }),
-        ("rename", "group") => Command::Group(GroupCommand::Rename { group: name, name: words.next("a new name")? }),
+        ("rename", "group") => Command::Group(GroupCommand::Rename { group: name, name: tokens.next("a new name")? }),
         ("rename", "resource") => {
-            Command::Resource(ResourceCommand::Rename { resource: name, name: words.next("a new name")? })
+            Command::Resource(ResourceCommand::Rename { resource: name, name: tokens.next("a new name")? })
         }
         _ => return Err(format!("{verb} does not work on a {kind}")),
     };
@@ -376,15 +381,15 @@ fn name_or_delete(verb: &str, words: &mut Words) -> Parsed {
 
 /// `set [private] KIND NAME PROPERTY VALUE [PROPERTY VALUE ...]`, `unset [private] KIND NAME PROPERTY ...`; the cluster has
 /// no NAME.
-fn set(world: &World, has_values: bool, words: &mut Words) -> Parsed {
-    let scope = if words.take("private") { PropertyScope::Private } else { PropertyScope::Common };
-    let kind = words.next("a kind of object")?;
-    let name = if kind == "cluster" { String::new() } else { words.next("a name")? };
+fn set(world: &World, has_values: bool, tokens: &mut Tokens) -> Parsed {
+    let scope = if tokens.accept("private") { PropertyScope::Private } else { PropertyScope::Common };
+    let kind = tokens.next("a kind of object")?;
+    let name = if kind == "cluster" { String::new() } else { tokens.next("a name")? };
     let table = table(world, scope, &kind, &name);
     let mut changes = Vec::new();
-    while let Some(property) = words.optional() {
+    while let Some(property) = tokens.try_next() {
         let row = table.and_then(|table| property::find(table, &property));
-        let value = if has_values { Some(value(row, &words.next("a value")?)?) } else { None };
+        let value = if has_values { Some(value(row, &tokens.next("a value")?)?) } else { None };
         changes.push(PropertyChange { name: property, value });
     }
     let command = match kind.as_str() {
@@ -476,20 +481,20 @@ fn bytes(hexadecimal: &str) -> Parsed<Vec<u8>> {
 }
 
 /// `affinity NAME is KIND [enabled] [for GROUP ...]`, `affinity NAME add|remove GROUP`, `affinity NAME delete`
-fn affinity(world: &mut World, words: &mut Words) -> Parsed {
-    let name = words.next("a rule")?;
-    let command = match words.next("what to do with the rule")?.as_str() {
+fn affinity(world: &mut World, tokens: &mut Tokens) -> Parsed {
+    let name = tokens.next("a rule")?;
+    let command = match tokens.next("what to do with the rule")?.as_str() {
         "is" => {
-            let kind = words.next("a kind")?;
-            let by_word = ["none", "same-fault-domain", "same-node", "different-fault-domain", "different-node"];
-            let number = by_word.iter().position(|word| *word == kind).map(|number| number as u32);
+            let kind = tokens.next("a kind")?;
+            let by_name = ["none", "same-fault-domain", "same-node", "different-fault-domain", "different-node"];
+            let number = by_name.iter().position(|word| *word == kind).map(|number| number as u32);
             let rule_type = number.map_or_else(|| kind.parse(), Ok).map_err(|_| "no kind of rule")?;
-            let enabled = words.take("enabled");
-            let groups = if words.take("for") { words.rest() } else { Vec::new() };
+            let enabled = tokens.accept("enabled");
+            let groups = if tokens.accept("for") { tokens.rest() } else { Vec::new() };
             AffinityCommand::Create { name, id: world.new_guid(), rule_type, groups, enabled }
         }
-        "add" => AffinityCommand::AddGroup { rule: name, group: words.next("a group")? },
-        "remove" => AffinityCommand::RemoveGroup { rule: name, group: words.next("a group")? },
+        "add" => AffinityCommand::AddGroup { rule: name, group: tokens.next("a group")? },
+        "remove" => AffinityCommand::RemoveGroup { rule: name, group: tokens.next("a group")? },
         "delete" => AffinityCommand::Delete { rule: name },
         other => return Err(format!("a rule does not {other:?}")),
     };
@@ -498,22 +503,22 @@ fn affinity(world: &mut World, words: &mut Words) -> Parsed {
 
 /// `fault-domain NAME is site|rack|chassis|node|N [in PARENT]`, `fault-domain NAME into PARENT|nothing`, `fault-domain NAME
 /// rename NEW`, `fault-domain NAME remove`
-fn fault_domain(world: &mut World, words: &mut Words) -> Parsed {
-    let name = words.next("a fault domain")?;
-    let command = match words.next("what to do with the fault domain")?.as_str() {
+fn fault_domain(world: &mut World, tokens: &mut Tokens) -> Parsed {
+    let name = tokens.next("a fault domain")?;
+    let command = match tokens.next("what to do with the fault domain")?.as_str() {
         "is" => {
-            let kind = words.next("a kind")?;
-            let by_word = [("site", 1000), ("rack", 2000), ("chassis", 3000), ("node", 4000)];
-            let number = by_word.into_iter().find(|(word, _)| *word == kind).map(|(_, number)| number);
+            let kind = tokens.next("a kind")?;
+            let by_name = [("site", 1000), ("rack", 2000), ("chassis", 3000), ("node", 4000)];
+            let number = by_name.into_iter().find(|(word, _)| *word == kind).map(|(_, number)| number);
             let kind = number.map_or_else(|| kind.parse(), Ok).map_err(|_| "no kind of fault domain")?;
-            let parent = words.behind("in")?;
+            let parent = tokens.value_after("in")?;
             FaultDomainCommand::Create { id: FaultDomainId(world.new_guid()), name, kind, parent }
         }
         "into" => {
-            let parent = Some(words.next("a fault domain")?).filter(|parent| parent != "nothing");
+            let parent = Some(tokens.next("a fault domain")?).filter(|parent| parent != "nothing");
             FaultDomainCommand::SetParent { domain: name, parent }
         }
-        "rename" => FaultDomainCommand::Rename { domain: name, name: words.next("a new name")? },
+        "rename" => FaultDomainCommand::Rename { domain: name, name: tokens.next("a new name")? },
         "remove" => FaultDomainCommand::Remove { domain: name },
         other => return Err(format!("a fault domain does not {other:?}")),
     };
@@ -522,39 +527,40 @@ fn fault_domain(world: &mut World, words: &mut Words) -> Parsed {
 
 /// `depend A on B`, `undepend A from B`, `depends A EXPRESSION`, `allow A on NODE`, `disallow A on NODE`,
 /// `change-group A to GROUP`
-fn relate(verb: &str, words: &mut Words) -> Parsed {
-    let resource = words.next("a resource")?;
-    let mut behind = |keyword: &str| words.behind(keyword)?.ok_or_else(|| format!("{keyword} is missing"));
+fn relate(verb: &str, tokens: &mut Tokens) -> Parsed {
+    let resource = tokens.next("a resource")?;
+    let mut value_after = |keyword: &str| tokens.value_after(keyword)?.ok_or_else(|| format!("{keyword} is missing"));
     let command = match verb {
-        "depend" => ResourceCommand::AddDependency { resource, provider: behind("on")? },
-        "undepend" => ResourceCommand::RemoveDependency { resource, provider: behind("from")? },
-        "allow" => ResourceCommand::AddPossibleOwner { resource, node: behind("on")? },
-        "disallow" => ResourceCommand::RemovePossibleOwner { resource, node: behind("on")? },
-        "change-group" => ResourceCommand::ChangeGroup { resource, group: behind("to")? },
-        _ => ResourceCommand::SetDependencies { resource, expression: words.next("an expression")? },
+        "depend" => ResourceCommand::AddDependency { resource, provider: value_after("on")? },
+        "undepend" => ResourceCommand::RemoveDependency { resource, provider: value_after("from")? },
+        "allow" => ResourceCommand::AddPossibleOwner { resource, node: value_after("on")? },
+        "disallow" => ResourceCommand::RemovePossibleOwner { resource, node: value_after("on")? },
+        "change-group" => ResourceCommand::ChangeGroup { resource, group: value_after("to")? },
+        _ => ResourceCommand::SetDependencies { resource, expression: tokens.next("an expression")? },
     };
     Ok(Command::Resource(command))
 }
 
 /// `reg create|delete|delete-tree PATH`, `reg set PATH NAME VALUE`, `reg unset|unset-existing PATH NAME`,
 /// `reg secure PATH HEX|none [parts N]`
-fn registry(words: &mut Words) -> Parsed {
-    let what = words.next("what to do with the registry")?;
-    let path = words.next("a path")?;
+fn registry(tokens: &mut Tokens) -> Parsed {
+    let what = tokens.next("what to do with the registry")?;
+    let path = tokens.next("a path")?;
     let command = match what.as_str() {
         "create" => RegistryCommand::CreateKey { path },
         "delete" => RegistryCommand::DeleteKey { path, tree: false },
         "delete-tree" => RegistryCommand::DeleteKey { path, tree: true },
         "set" => {
-            let name = words.next("a name")?;
-            RegistryCommand::SetValue { path, name, value: value(None, &words.next("a value")?)? }
+            let name = tokens.next("a name")?;
+            RegistryCommand::SetValue { path, name, value: value(None, &tokens.next("a value")?)? }
         }
-        "unset" => RegistryCommand::DeleteValue { path, name: words.next("a name")?, must_exist: false },
-        "unset-existing" => RegistryCommand::DeleteValue { path, name: words.next("a name")?, must_exist: true },
+        "unset" => RegistryCommand::DeleteValue { path, name: tokens.next("a name")?, must_exist: false },
+        "unset-existing" => RegistryCommand::DeleteValue { path, name: tokens.next("a name")?, must_exist: true },
         "secure" => {
-            let text = words.next("a descriptor")?;
+            let text = tokens.next("a descriptor")?;
             let descriptor = if text == "none" { None } else { Some(bytes(&text)?.into()) };
-            let parts = words.behind("parts")?.map_or(Ok(15), |text| text.parse()).map_err(|_| "parts is a number")?;
+            let parts =
+                tokens.value_after("parts")?.map_or(Ok(15), |text| text.parse()).map_err(|_| "parts is a number")?;
             RegistryCommand::SetSecurity { path, descriptor, parts }
         }
         other => return Err(format!("the registry does not {other:?}")),
@@ -564,27 +570,27 @@ fn registry(words: &mut Words) -> Parsed {
 
 /// `batch ROOT STEP, STEP, ...` with the steps `create KEY`, `delete KEY`, `set NAME VALUE`, `unset NAME`, `if NAME
 /// exists|missing`, `if NAME =|!=|>|< VALUE`, `if-key KEY exists|missing`
-fn batch(words: &mut Words) -> Parsed {
-    let root = words.next("a root")?;
-    let steps = steps(words.rest()).into_iter().map(batch_step).collect::<Result<_, _>>()?;
+fn batch(tokens: &mut Tokens) -> Parsed {
+    let root = tokens.next("a root")?;
+    let steps = steps(tokens.rest()).into_iter().map(batch_step).collect::<Result<_, _>>()?;
     Ok(Command::Registry(RegistryCommand::Batch { root, steps }))
 }
 
-fn batch_step(mut words: Words) -> Parsed<BatchStep> {
-    let what = words.next("a step")?;
-    let name = words.next("a name")?;
+fn batch_step(mut tokens: Tokens) -> Parsed<BatchStep> {
+    let what = tokens.next("a step")?;
+    let name = tokens.next("a name")?;
     let step = match what.as_str() {
         "create" => BatchStep::CreateKey { path: name },
         "delete" => BatchStep::DeleteKey { path: name },
-        "set" => BatchStep::SetValue { name, value: value(None, &words.next("a value")?)? },
+        "set" => BatchStep::SetValue { name, value: value(None, &tokens.next("a value")?)? },
         "unset" => BatchStep::DeleteValue { name },
-        "if-key" if words.take("exists") => BatchStep::KeyExists { path: name },
-        "if-key" if words.take("missing") => BatchStep::KeyNotExists { path: name },
-        "if" if words.take("exists") => BatchStep::ValueExists { name },
-        "if" if words.take("missing") => BatchStep::ValueNotExists { name },
+        "if-key" if tokens.accept("exists") => BatchStep::KeyExists { path: name },
+        "if-key" if tokens.accept("missing") => BatchStep::KeyNotExists { path: name },
+        "if" if tokens.accept("exists") => BatchStep::ValueExists { name },
+        "if" if tokens.accept("missing") => BatchStep::ValueNotExists { name },
         "if" => {
-            let relation = words.next("a relation")?;
-            let value = value(None, &words.next("a value")?)?;
+            let relation = tokens.next("a relation")?;
+            let value = value(None, &tokens.next("a value")?)?;
             match relation.as_str() {
                 "=" => BatchStep::ValueEquals { name, value },
                 "!=" => BatchStep::ValueNotEquals { name, value },
@@ -595,6 +601,6 @@ fn batch_step(mut words: Words) -> Parsed<BatchStep> {
         }
         other => return Err(format!("a batch does not {other:?}")),
     };
-    words.end()?;
+    tokens.expect_end()?;
     Ok(step)
 }

@@ -1,7 +1,7 @@
 //! Explanations of what the policy cases come to: each names the true cause, and a command that helps, which the state does not refuse.
 
-use super::next;
-use super::script::play_step;
+use super::next_command;
+use super::script::run_step;
 use crate::world::World;
 use cluster_state::outcome::ObjectKind;
 use cluster_state::runtime::explain::{Explanation, Statement};
@@ -12,9 +12,9 @@ use std::path::Path;
 use ObjectKind::{Cluster, Group, Network, Node, Resource};
 
 /// A case, how many of its steps are played after its scene, and what is explained then: with this in the words, and this command to try.
-type Situation = (&'static str, usize, ObjectKind, &'static str, &'static str, &'static str);
+type Scenario = (&'static str, usize, ObjectKind, &'static str, &'static str, &'static str);
 
-const STUCK: &[Situation] = &[
+const STUCK: &[Scenario] = &[
     ("8-start/waits-for-the-preferred-node", 1, Group, "Web", "It prefers n2, which is down", "group online Web"),
     (
         "8-start/levels-one-after-the-other",
@@ -67,7 +67,7 @@ const STUCK: &[Situation] = &[
     ("17-volumes/unavailable-on-a-node", 9, Group, "Volume1", "programs that read or write there wait", "volume list"),
 ];
 
-const FAILED: &[Situation] = &[
+const FAILED: &[Scenario] = &[
     ("5-restart/dont-restart", 1, Group, "Web", "its RestartAction is 0", "resource online app"),
     ("5-restart/threshold-exceeded-without-failover", 7, Group, "Web", "its RestartAction is 1", "resource online app"),
     ("5-restart/restart-in-place", 2, Resource, "disk", "Resource \"disk\" is started again", "resource online disk"),
@@ -88,7 +88,7 @@ const FAILED: &[Situation] = &[
 ];
 
 /// Something stands against a request, or keeps a group where it is.
-const REFUSED: &[Situation] = &[
+const REFUSED: &[Scenario] = &[
     (
         "10-locked/locked-from-moving",
         0,
@@ -105,7 +105,7 @@ const REFUSED: &[Situation] = &[
     ("7-failback/window-outside", 1, Group, "Web", "It goes back to n1, from 2:00", "plan node-loss n2"),
 ];
 
-const MOVED: &[Situation] = &[
+const MOVED: &[Scenario] = &[
     ("6-failover/owner-leaves", 2, Group, "Web", "n1 is Down: it was silent", "plan node-loss n3"),
     (
         "22-remains/machine-switched-off",
@@ -131,12 +131,12 @@ fn world(case: &str, steps: usize) -> World {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("cases").join(case).with_extension("case");
     let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{case}: {error}"));
     let mut world = World::new();
-    let (scene, rest) = text.split_once("\n---\n").unwrap_or_else(|| panic!("{case} has no scene"));
+    let (setup, rest) = text.split_once("\n---\n").unwrap_or_else(|| panic!("{case} has no scene"));
     let is_step = |line: &&str| !line.is_empty() && !line.starts_with('#') && !line.starts_with("->");
     let rest: Vec<&str> = rest.lines().map(str::trim).filter(is_step).collect();
     assert!(rest.len() >= steps, "{case} has {} steps", rest.len());
-    for step in scene.lines().map(str::trim).filter(is_step).chain(rest.into_iter().take(steps)) {
-        play_step(&mut world, step).unwrap_or_else(|problem| panic!("{case}: {step}: {problem}"));
+    for step in setup.lines().map(str::trim).filter(is_step).chain(rest.into_iter().take(steps)) {
+        run_step(&mut world, step).unwrap_or_else(|problem| panic!("{case}: {step}: {problem}"));
     }
     world
 }
@@ -147,7 +147,7 @@ fn page(explained: &Explanation) -> String {
         ("in the way", &explained.obstacles),
         ("there", &explained.placed.clone().into_iter().collect()),
         ("others", &explained.nodes),
-        ("ahead", &explained.ahead),
+        ("ahead", &explained.upcoming),
     ];
     for (title, statements) in sections {
         for Statement { text, rule, next, in_ms, .. } in statements {
@@ -166,29 +166,29 @@ fn page(explained: &Explanation) -> String {
 
 #[test]
 fn explanations_name_the_cause_and_a_command_that_helps() {
-    let (mut pages, mut wrong) = (String::new(), Vec::new());
-    for (case, steps, kind, name, cause, helps) in [STUCK, FAILED, REFUSED, MOVED].concat() {
+    let (mut pages, mut errors) = (String::new(), Vec::new());
+    for (case, steps, kind, name, cause, suggestion) in [STUCK, FAILED, REFUSED, MOVED].concat() {
         let state = world(case, steps).state;
         let explained = state.explain(Some(kind), name).unwrap_or_else(|refused| panic!("{case}: {refused}"));
         let page = page(&explained);
-        let helps = format!("quorate {helps}");
-        let is_right = page.contains(cause) && explained.next.contains(&helps);
-        let refused = explained.next.iter().find_map(|next| next::fails(&state, next));
-        if !is_right || refused.is_some() {
-            wrong.push(format!("{case} {steps}: {cause:?}, `{helps}` {}\n{page}", refused.unwrap_or_default()));
+        let suggestion = format!("quorate {suggestion}");
+        let is_correct = page.contains(cause) && explained.next.contains(&suggestion);
+        let refused = explained.next.iter().find_map(|next| next_command::failure(&state, next));
+        if !is_correct || refused.is_some() {
+            errors.push(format!("{case} {steps}: {cause:?}, `{suggestion}` {}\n{page}", refused.unwrap_or_default()));
         }
         let _ = writeln!(pages, "## {case}, step {steps}: {kind:?} {name}\n{page}");
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
     insta::assert_snapshot!(pages);
 }
 
 #[test]
 fn the_past_is_told_from_the_events_and_says_what_it_lacks() {
     let state = world("13-quarantine/threshold", 5).state;
-    let began = state.events_after(0, 1)[0].wall;
-    let then = state.explain_past(Some(Node), "n1", WallTime(began.0 + 30_000)).expect("there is such a node");
+    let started_at = state.events_after(0, 1)[0].wall;
+    let then = state.explain_past(Some(Node), "n1", WallTime(started_at.0 + 30_000)).expect("there is such a node");
     assert_eq!(then.summary, "According to the events, n1 was Down.");
-    assert_eq!(then.ahead.first().map(|next| next.text.as_str()), Some("n1 joined and is Up."));
+    assert_eq!(then.upcoming.first().map(|next| next.text.as_str()), Some("n1 joined and is Up."));
     assert!(!then.not_recorded.is_empty());
 }

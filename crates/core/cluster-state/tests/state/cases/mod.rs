@@ -7,20 +7,20 @@
 //! The runner plays the steps again and compares the whole text. `UPDATE_CASES=1` writes it; read the difference
 //! before committing it.
 
-mod account;
 mod checkpoints;
 mod command;
-mod described;
+mod descriptions;
 mod explained;
 mod networks;
-mod next;
+mod next_command;
 mod rules;
 mod script;
 mod services;
 mod sets;
-mod together;
+mod tokenizer;
+mod transactions;
+mod transcript;
 mod volumes;
-mod words;
 
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -29,26 +29,26 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 #[test]
-fn every_case_plays_as_recorded() {
+fn cases_match_recorded_output() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("cases");
     let update = std::env::var_os("UPDATE_CASES").is_some();
     let only = std::env::var("CASE").unwrap_or_default();
     let mut files = Vec::new();
-    collect(&root, &mut files);
+    collect_case_files(&root, &mut files);
     files.retain(|file| file.to_string_lossy().contains(&only));
     files.sort();
     assert!(!files.is_empty(), "no case found under {}", root.display());
     let (next, failures) = (AtomicUsize::new(0), Mutex::new(Vec::new()));
-    let play_some = || {
+    let worker = || {
         while let Some(file) = files.get(next.fetch_add(1, Ordering::Relaxed)) {
-            if let Some(failure) = play(&root, file, update) {
+            if let Some(failure) = run_case(&root, file, update) {
                 failures.lock().unwrap_or_else(PoisonError::into_inner).push(failure);
             }
         }
     };
     std::thread::scope(|scope| {
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
-        (0..threads).for_each(|_| drop(scope.spawn(play_some)));
+        (0..threads).for_each(|_| drop(scope.spawn(worker)));
     });
     let mut failures = failures.into_inner().unwrap_or_else(PoisonError::into_inner);
     failures.sort();
@@ -61,23 +61,23 @@ fn every_case_plays_as_recorded() {
 }
 
 /// What is wrong with the case, if anything is.
-fn play(root: &Path, file: &Path, update: bool) -> Option<String> {
+fn run_case(root: &Path, file: &Path, update: bool) -> Option<String> {
     let name = file.strip_prefix(root).unwrap_or(file).display().to_string();
     let recorded = fs::read_to_string(file).unwrap_or_else(|error| panic!("{name}: {error}"));
-    match catch_unwind(AssertUnwindSafe(|| script::play(&recorded))) {
+    match catch_unwind(AssertUnwindSafe(|| script::run(&recorded))) {
         Err(_) => Some(format!("{name}: panicked (see above)")),
         Ok(Err(problem)) => Some(format!("{name}: {problem}")),
         Ok(Ok(text)) if text == recorded => None,
         Ok(Ok(text)) if update => fs::write(file, text).err().map(|error| format!("{name}: {error}")),
-        Ok(Ok(text)) => Some(format!("{name}:\n{}", difference(&recorded, &text))),
+        Ok(Ok(text)) => Some(format!("{name}:\n{}", diff(&recorded, &text))),
     }
 }
 
 #[test]
-fn every_case_cites_its_rules_and_the_page_has_them() {
+fn cases_cite_rules_and_rules_page_is_current() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("cases");
     let mut files = Vec::new();
-    collect(&root, &mut files);
+    collect_case_files(&root, &mut files);
     files.sort();
     let read = |file: &Path| fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
     let name = |file: &Path| file.strip_prefix(&root).unwrap_or(file).with_extension("").display().to_string();
@@ -88,12 +88,12 @@ fn every_case_cites_its_rules_and_the_page_has_them() {
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
-fn collect(folder: &Path, files: &mut Vec<PathBuf>) {
-    let entries = fs::read_dir(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
+fn collect_case_files(directory: &Path, files: &mut Vec<PathBuf>) {
+    let entries = fs::read_dir(directory).unwrap_or_else(|error| panic!("{}: {error}", directory.display()));
     for entry in entries {
-        let path = entry.unwrap_or_else(|error| panic!("{}: {error}", folder.display())).path();
+        let path = entry.unwrap_or_else(|error| panic!("{}: {error}", directory.display())).path();
         if path.is_dir() {
-            collect(&path, files);
+            collect_case_files(&path, files);
         } else if path.extension().is_some_and(|extension| extension == "case") {
             files.push(path);
         }
@@ -101,13 +101,13 @@ fn collect(folder: &Path, files: &mut Vec<PathBuf>) {
 }
 
 /// The lines that differ, from the first to the last of them.
-fn difference(recorded: &str, played: &str) -> String {
-    let (recorded, played): (Vec<&str>, Vec<&str>) = (recorded.lines().collect(), played.lines().collect());
-    let same_start = recorded.iter().zip(&played).take_while(|(a, b)| a == b).count();
-    let rest = recorded.len().min(played.len()) - same_start;
-    let same_end = recorded.iter().rev().zip(played.iter().rev()).take(rest).take_while(|(a, b)| a == b).count();
+fn diff(recorded: &str, actual: &str) -> String {
+    let (recorded, actual): (Vec<&str>, Vec<&str>) = (recorded.lines().collect(), actual.lines().collect());
+    let same_start = recorded.iter().zip(&actual).take_while(|(a, b)| a == b).count();
+    let rest = recorded.len().min(actual.len()) - same_start;
+    let same_end = recorded.iter().rev().zip(actual.iter().rev()).take(rest).take_while(|(a, b)| a == b).count();
     let context = recorded[same_start.saturating_sub(3)..same_start].iter().map(|line| format!("    {line}"));
-    let was = recorded[same_start..recorded.len() - same_end].iter().map(|line| format!("  - {line}"));
-    let is = played[same_start..played.len() - same_end].iter().map(|line| format!("  + {line}"));
-    context.chain(was).chain(is).collect::<Vec<_>>().join("\n")
+    let removed = recorded[same_start..recorded.len() - same_end].iter().map(|line| format!("  - {line}"));
+    let added = actual[same_start..actual.len() - same_end].iter().map(|line| format!("  + {line}"));
+    context.chain(removed).chain(added).collect::<Vec<_>>().join("\n")
 }

@@ -1,7 +1,7 @@
 //! Steps about networks, and what they are in an account.
 
-use super::account::{Named, renamed, step};
-use super::words::Words;
+use super::tokenizer::Tokens;
+use super::transcript::{Named, name_transition, transition};
 use crate::world::World;
 use cluster_state::State;
 use cluster_state::command::{Adapter, LogCommand, MemberCommand};
@@ -9,14 +9,14 @@ use model::{NetInterfaceId, NetInterfaceState, NetworkId, NetworkState, Subnet, 
 use std::collections::BTreeMap;
 
 #[derive(Clone, PartialEq)]
-pub(crate) struct NetworkFacts {
+pub(crate) struct NetworkSummary {
     name: String,
     state: NetworkState,
     subnets: Vec<String>,
 }
 
 #[derive(Clone, PartialEq)]
-pub(crate) struct InterfaceFacts {
+pub(crate) struct InterfaceSummary {
     name: String,
     state: NetInterfaceState,
     network: String,
@@ -24,24 +24,24 @@ pub(crate) struct InterfaceFacts {
 }
 
 /// `adapters NODE [earlier-life] NAME=ADDRESS/PREFIX,...[+down][+dhcp] ...`: all that the node has.
-pub(crate) fn adapters(world: &World, words: &mut Words) -> Result<LogCommand, String> {
-    let node = world.node(&words.next("a node")?)?;
-    let incarnation = world.life(node, words.take("earlier-life"));
-    let adapters = words.rest().iter().map(|text| adapter(text)).collect::<Result<Vec<Adapter>, String>>()?;
+pub(crate) fn adapters(world: &World, tokens: &mut Tokens) -> Result<LogCommand, String> {
+    let node = world.node(&tokens.next("a node")?)?;
+    let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
+    let adapters = tokens.rest().iter().map(|text| adapter(text)).collect::<Result<Vec<Adapter>, String>>()?;
     Ok(LogCommand::Member(MemberCommand::Adapters { node, incarnation, adapters }))
 }
 
 /// `unreached NODE [INTERFACE ...]`: all interfaces that do not answer it.
-pub(crate) fn unreached(world: &World, words: &mut Words) -> Result<LogCommand, String> {
-    let node = world.node(&words.next("a node")?)?;
-    let incarnation = world.life(node, words.take("earlier-life"));
+pub(crate) fn unreached(world: &World, tokens: &mut Tokens) -> Result<LogCommand, String> {
+    let node = world.node(&tokens.next("a node")?)?;
+    let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
     let id = |name: &String| {
         let interfaces = world.state.config().interfaces.values();
         let found = interfaces.into_iter().find(|interface| interface.name == *name).map(|interface| interface.id);
         found.ok_or_else(|| format!("there is no interface {name:?}"))
     };
-    let interfaces = words.rest().iter().map(id).collect::<Result<Vec<NetInterfaceId>, String>>()?;
-    Ok(LogCommand::Member(MemberCommand::Unreached { node, incarnation, interfaces }))
+    let interfaces = tokens.rest().iter().map(id).collect::<Result<Vec<NetInterfaceId>, String>>()?;
+    Ok(LogCommand::Member(MemberCommand::UnreachableInterfaces { node, incarnation, interfaces }))
 }
 
 fn adapter(text: &str) -> Result<Adapter, String> {
@@ -66,8 +66,8 @@ fn adapter(text: &str) -> Result<Adapter, String> {
     Ok(adapter)
 }
 
-pub(crate) fn networks(state: &State) -> BTreeMap<NetworkId, NetworkFacts> {
-    let facts = state.config().networks.values().map(|network| {
+pub(crate) fn networks(state: &State) -> BTreeMap<NetworkId, NetworkSummary> {
+    let summary = state.config().networks.values().map(|network| {
         let path = format!("Networks\\{}", network.id);
         let pairs = [("IPv4Addresses", "IPv4PrefixLengths"), ("IPv6Addresses", "IPv6PrefixLengths")];
         let subnets = pairs.iter().flat_map(|(addresses, prefixes)| {
@@ -77,29 +77,29 @@ pub(crate) fn networks(state: &State) -> BTreeMap<NetworkId, NetworkFacts> {
                 .zip(prefixes)
                 .map(|(address, prefix)| format!("{address}/{prefix}"))
         });
-        let facts = NetworkFacts {
+        let summary = NetworkSummary {
             name: network.name.clone(),
             state: state.network_state(network.id),
             subnets: subnets.collect(),
         };
-        (network.id, facts)
+        (network.id, summary)
     });
-    facts.collect()
+    summary.collect()
 }
 
-pub(crate) fn interfaces(state: &State) -> BTreeMap<NetInterfaceId, InterfaceFacts> {
-    let facts = state.config().interfaces.values().map(|interface| {
+pub(crate) fn interfaces(state: &State) -> BTreeMap<NetInterfaceId, InterfaceSummary> {
+    let summary = state.config().interfaces.values().map(|interface| {
         let path = format!("NetworkInterfaces\\{}", interface.id);
         let addresses = ["IPv4Addresses", "IPv6Addresses"].iter().flat_map(|name| list(state, &path, name));
-        let facts = InterfaceFacts {
+        let summary = InterfaceSummary {
             name: interface.name.clone(),
             state: state.interface_state(interface.id),
             network: state.config().networks[&interface.network].name.clone(),
             addresses: addresses.collect(),
         };
-        (interface.id, facts)
+        (interface.id, summary)
     });
-    facts.collect()
+    summary.collect()
 }
 
 fn list(state: &State, path: &str, name: &str) -> Vec<String> {
@@ -109,25 +109,29 @@ fn list(state: &State, path: &str, name: &str) -> Vec<String> {
     }
 }
 
-impl Named for NetworkFacts {
+impl Named for NetworkSummary {
     fn name(&self) -> &str {
         &self.name
     }
 }
 
-impl Named for InterfaceFacts {
+impl Named for InterfaceSummary {
     fn name(&self) -> &str {
         &self.name
     }
 }
 
-pub(crate) fn network_line(old: Option<&NetworkFacts>, new: &NetworkFacts) -> String {
-    let state = step(old.map(|old| old.state), new.state);
-    format!("{}: {state}, {}", renamed(old, new), step(old.map(|old| old.subnets.join(" ")), new.subnets.join(" ")))
+pub(crate) fn network_line(old: Option<&NetworkSummary>, new: &NetworkSummary) -> String {
+    let state = transition(old.map(|old| old.state), new.state);
+    format!(
+        "{}: {state}, {}",
+        name_transition(old, new),
+        transition(old.map(|old| old.subnets.join(" ")), new.subnets.join(" "))
+    )
 }
 
-pub(crate) fn interface_line(old: Option<&InterfaceFacts>, new: &InterfaceFacts) -> String {
-    let state = step(old.map(|old| old.state), new.state);
-    let addresses = step(old.map(|old| old.addresses.join(" ")), new.addresses.join(" "));
-    format!("{}: {state} in {}, {addresses}", renamed(old, new), new.network)
+pub(crate) fn interface_line(old: Option<&InterfaceSummary>, new: &InterfaceSummary) -> String {
+    let state = transition(old.map(|old| old.state), new.state);
+    let addresses = transition(old.map(|old| old.addresses.join(" ")), new.addresses.join(" "));
+    format!("{}: {state} in {}, {addresses}", name_transition(old, new), new.network)
 }

@@ -43,9 +43,9 @@ fn sections(text: &str) -> Result<Vec<Section>, String> {
         }
         let (number, sentence) = line.split_once("  ").ok_or_else(|| format!("rules.txt: no rule: {line}"))?;
         let section = sections.last_mut().ok_or_else(|| format!("rules.txt: {number} is in no section"))?;
-        let of_section = section.heading.split(' ').next().unwrap_or("");
-        if number.split('.').next() != Some(of_section) {
-            return Err(format!("rules.txt: {number} stands in section {of_section}"));
+        let section_number = section.heading.split(' ').next().unwrap_or("");
+        if number.split('.').next() != Some(section_number) {
+            return Err(format!("rules.txt: {number} stands in section {section_number}"));
         }
         if known.insert(number, ()).is_some() {
             return Err(format!("rules.txt: {number} twice; the next free number of the section is the one to take"));
@@ -93,14 +93,14 @@ pub(crate) fn check(cases: &[(String, String)], rules: &str, docs: &Path, update
         Err(problem) => return vec![problem],
     };
     let rules = sections.iter().flat_map(|section| &section.rules);
-    let mut cases_of: BTreeMap<&str, usize> = rules.map(|rule| (rule.number.as_str(), 0)).collect();
+    let mut case_counts: BTreeMap<&str, usize> = rules.map(|rule| (rule.number.as_str(), 0)).collect();
     let mut problems = Vec::new();
     for (name, text) in cases {
         match cited(text.lines().next().unwrap_or("")) {
             Err(problem) => problems.push(format!("{name}: {problem}")),
             Ok(numbers) => {
                 for number in numbers {
-                    match cases_of.get_mut(number.as_str()) {
+                    match case_counts.get_mut(number.as_str()) {
                         Some(cases) => *cases += 1,
                         None => problems.push(format!("{name}: rules.txt has no rule {number}")),
                     }
@@ -108,9 +108,9 @@ pub(crate) fn check(cases: &[(String, String)], rules: &str, docs: &Path, update
             }
         }
     }
-    let without = cases_of.iter().filter(|(_, cases)| **cases == 0).map(|(number, _)| number);
-    problems.extend(without.map(|number| format!("rule {number} has no case that cites it in its first line")));
-    let (path, page) = (docs.join("rules.md"), page(&sections, &cases_of));
+    let uncovered = case_counts.iter().filter(|(_, cases)| **cases == 0).map(|(number, _)| number);
+    problems.extend(uncovered.map(|number| format!("rule {number} has no case that cites it in its first line")));
+    let (path, page) = (docs.join("rules.md"), page(&sections, &case_counts));
     if update && let Err(error) = std::fs::write(&path, &page) {
         problems.push(format!("docs/rules.md: {error}"));
     }
@@ -130,21 +130,21 @@ the documents of WSFC leave open. From section 20 on there are also rules that o
 Made from `crates/core/cluster-state/cases/` (`rules.txt`, and the first line of each case). Change those, then run `./fix`.
 ";
 
-fn page(sections: &[Section], cases_of: &BTreeMap<&str, usize>) -> String {
+fn page(sections: &[Section], case_counts: &BTreeMap<&str, usize>) -> String {
     let mut page = String::from(INTRODUCTION);
     for section in sections {
         let _ = write!(page, "\n## {}\n\n| rule | | cases |\n| --- | --- | --- |\n", section.heading);
         for rule in &section.rules {
             let chosen = if rule.chosen.is_empty() { String::new() } else { format!("*Chosen:* {}", rule.chosen) };
             let text = format!("{} {chosen}", rule.documented);
-            let _ = writeln!(page, "| {} | {} | {} |", rule.number, text.trim(), cases_of[rule.number.as_str()]);
+            let _ = writeln!(page, "| {} | {} | {} |", rule.number, text.trim(), case_counts[rule.number.as_str()]);
         }
     }
     page
 }
 
 #[test]
-fn citations_are_read() {
+fn citations_are_parsed() {
     assert_eq!(cited("# policies 5.2, 9.3: text"), Ok(vec!["5.2".into(), "9.3".into()]));
     assert_eq!(cited("# leases R0, 9, policies 6.6: text: more"), Ok(vec!["6.6".into()]));
     assert_eq!(cited("# policies 3.6, decisions 0011: text"), Ok(vec!["3.6".into()]));
@@ -154,7 +154,7 @@ fn citations_are_read() {
 }
 
 #[test]
-fn rules_are_numbered_once_and_by_section() {
+fn rule_numbers_are_unique_and_match_their_section() {
     let heading = "## 1 Dependencies: 1-dependencies";
     let rules = format!("# comment\n{heading}\n1.1  One.\n      And more.\n1.2  Two. ?\n      And more.\n");
     let rules = sections(&rules).expect("two rules");

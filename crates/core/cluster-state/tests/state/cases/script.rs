@@ -1,12 +1,12 @@
 //! Plays the text of a case and gives back the text as it is to be recorded.
 
-use super::account::{self, Facts};
 use super::checkpoints;
 use super::command;
-use super::next;
+use super::next_command;
 use super::sets;
-use super::together;
-use super::words::{Words, duration_ms, split};
+use super::tokenizer::{Tokens, duration_ms, split};
+use super::transactions;
+use super::transcript::{self, Summary};
 use crate::invariants;
 use crate::world::World;
 use cluster_state::State;
@@ -15,47 +15,47 @@ use cluster_state::runtime::Failback;
 use model::ObjectKind;
 use model::RequestId;
 
-pub(crate) fn play(text: &str) -> Result<String, String> {
+pub(crate) fn run(text: &str) -> Result<String, String> {
     if !text.starts_with("# ") {
         return Err("a case begins with a comment that names its rule".into());
     }
     let mut world = World::new();
-    let mut played = Vec::new();
-    let mut setting_the_scene = text.lines().any(|line| line.trim() == "---");
+    let mut output = Vec::new();
+    let mut in_setup = text.lines().any(|line| line.trim() == "---");
     for (number, line) in text.lines().enumerate().filter(|(_, line)| !line.starts_with("->")) {
-        played.push(line.trim_end().to_owned());
+        output.push(line.trim_end().to_owned());
         let step = line.trim();
         if step == "---" {
-            setting_the_scene = false;
+            in_setup = false;
         } else if !step.is_empty() && !step.starts_with('#') {
-            let answer = play_step(&mut world, step).map_err(|problem| format!("line {}: {problem}", number + 1))?;
-            if !setting_the_scene {
-                played.extend(answer.into_iter().map(|line| format!("-> {line}")));
-            } else if let Some(refusal) = answer.iter().find(|line| line.starts_with("refused")) {
+            let response = run_step(&mut world, step).map_err(|problem| format!("line {}: {problem}", number + 1))?;
+            if !in_setup {
+                output.extend(response.into_iter().map(|line| format!("-> {line}")));
+            } else if let Some(refusal) = response.iter().find(|line| line.starts_with("refused")) {
                 return Err(format!("line {}: setting the scene was {refusal}", number + 1));
             }
         }
     }
     invariants::check_derived(&world.state);
-    Ok(played.join("\n") + "\n")
+    Ok(output.join("\n") + "\n")
 }
 
-pub(crate) fn play_step(world: &mut World, step: &str) -> Result<Vec<String>, String> {
-    let mut words = Words::new(split(step)?);
-    if let Some(time) = words.behind("at")? {
+pub(crate) fn run_step(world: &mut World, step: &str) -> Result<Vec<String>, String> {
+    let mut tokens = Tokens::new(split(step)?);
+    if let Some(time) = tokens.value_after("at")? {
         let ms = duration_ms(time.strip_prefix('+').ok_or("a time begins with +")?)?;
         world.now_ms += ms;
     }
-    let Some(first) = words.optional() else { return Ok(Vec::new()) };
-    let before = Facts::of(&world.state);
+    let Some(first) = tokens.try_next() else { return Ok(Vec::new()) };
+    let before = Summary::of(&world.state);
     world.notifications.clear();
     let mut lines = match first.as_str() {
         "nodes" => {
-            form(world, words.rest())?;
+            form(world, tokens.rest())?;
             Vec::new()
         }
         "up" => {
-            up(world, &mut words)?;
+            up(world, &mut tokens)?;
             Vec::new()
         }
         "settle" => {
@@ -63,20 +63,20 @@ pub(crate) fn play_step(world: &mut World, step: &str) -> Result<Vec<String>, St
             Vec::new()
         }
         "chain" => {
-            chain(world, &mut words)?;
+            chain(world, &mut tokens)?;
             Vec::new()
         }
         "wait" => {
-            wait(world, duration_ms(&words.next("a length of time")?)?)?;
+            wait(world, duration_ms(&tokens.next("a length of time")?)?)?;
             Vec::new()
         }
         "level" => {
-            let level = words.next("a level")?;
+            let level = tokens.next("a level")?;
             world.version = sets::version(&level).ok_or_else(|| format!("no level: {level}"))?;
             Vec::new()
         }
         "others" => {
-            others(world, &mut words)?;
+            others(world, &mut tokens)?;
             Vec::new()
         }
         "notifications" => {
@@ -84,8 +84,8 @@ pub(crate) fn play_step(world: &mut World, step: &str) -> Result<Vec<String>, St
             Vec::new()
         }
         "clock" => {
-            let time = words.next("a time of day")?;
-            let zone_offset_s = words.behind("zone")?.map_or(Ok(world.zone_offset_s), |zone| zone_s(&zone))?;
+            let time = tokens.next("a time of day")?;
+            let zone_offset_s = tokens.value_after("zone")?.map_or(Ok(world.zone_offset_s), |zone| zone_s(&zone))?;
             set_clock(world, &time, zone_offset_s)?;
             Vec::new()
         }
@@ -94,12 +94,12 @@ pub(crate) fn play_step(world: &mut World, step: &str) -> Result<Vec<String>, St
             world.state = State::from_image(world.state.to_image()).map_err(|damage| damage.to_string())?;
             Vec::new()
         }
-        "show" => return show(world, &mut words),
-        _ => apply(world, step, &first, &mut words)?,
+        "show" => return show(world, &mut tokens),
+        _ => apply(world, step, &first, &mut tokens)?,
     };
-    words.end()?;
+    tokens.expect_end()?;
     world.settle_core();
-    lines.extend(account::changes(&before, world));
+    lines.extend(transcript::changes(&before, world));
     if world.print_notifications {
         lines.extend(notifications(world));
     }
@@ -107,16 +107,16 @@ pub(crate) fn play_step(world: &mut World, step: &str) -> Result<Vec<String>, St
 }
 
 /// A step that is a command.
-fn apply(world: &mut World, step: &str, first: &str, words: &mut Words) -> Result<Vec<String>, String> {
-    let command = command::parse(world, first, words).map_err(|problem| format!("{step}: {problem}"))?;
-    words.end()?;
+fn apply(world: &mut World, step: &str, first: &str, tokens: &mut Tokens) -> Result<Vec<String>, String> {
+    let command = command::parse(world, first, tokens).map_err(|problem| format!("{step}: {problem}"))?;
+    tokens.expect_end()?;
     let outcome = world.apply(command);
     if let Some(Err(refusal)) = &outcome.reply
-        && let Some(problem) = next::fails(&world.state, &refusal.next)
+        && let Some(problem) = next_command::failure(&world.state, &refusal.next)
     {
         return Err(format!("{step}: {refusal}; {problem}"));
     }
-    Ok(account::reply(&outcome))
+    Ok(transcript::reply(&outcome))
 }
 
 /// A cluster of these nodes, numbered from 1, none of them up.
@@ -129,9 +129,9 @@ fn form(world: &mut World, names: Vec<String>) -> Result<(), String> {
 }
 
 /// New lives of these nodes join.
-fn up(world: &mut World, words: &mut Words) -> Result<(), String> {
-    let names = words.until(&["versions"]);
-    let versions = sets::versions(words)?;
+fn up(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
+    let names = tokens.take_until(&["versions"]);
+    let versions = sets::versions(tokens)?;
     for name in names {
         let node = world.node(&name)?;
         let join = match versions {
@@ -144,19 +144,19 @@ fn up(world: &mut World, words: &mut Words) -> Result<(), String> {
 }
 
 /// `chain NAME LENGTH in GROUP`: NAME-0 to NAME-LENGTH, each of which depends on the one before.
-fn chain(world: &mut World, words: &mut Words) -> Result<(), String> {
-    let name = words.next("a name")?;
-    let length: u32 = words.next("a length")?.parse().map_err(|_| "a length is a number")?;
-    let group = words.behind("in")?.ok_or("a chain is `in GROUP`")?;
+fn chain(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
+    let name = tokens.next("a name")?;
+    let length: u32 = tokens.next("a length")?.parse().map_err(|_| "a length is a number")?;
+    let group = tokens.value_after("in")?.ok_or("a chain is `in GROUP`")?;
     for number in 0..=length {
         let mut steps = vec![format!("resource {name}-{number} in {group}")];
         if number > 0 {
             steps.push(format!("depend {name}-{number} on {name}-{}", number - 1));
         }
         for step in steps {
-            let mut words = Words::new(split(&step)?);
-            let first = words.next("a step")?;
-            let command = command::parse(world, &first, &mut words)?;
+            let mut tokens = Tokens::new(split(&step)?);
+            let first = tokens.next("a step")?;
+            let command = command::parse(world, &first, &mut tokens)?;
             if let Some(Err(refusal)) = world.apply(command).reply {
                 return Err(format!("{step}: {refusal}"));
             }
@@ -166,8 +166,8 @@ fn chain(world: &mut World, words: &mut Words) -> Result<(), String> {
 }
 
 /// `others NUMBER`: so many other requests are made.
-fn others(world: &mut World, words: &mut Words) -> Result<(), String> {
-    let number: u128 = words.next("a number")?.parse().map_err(|_| "so many are a number")?;
+fn others(world: &mut World, tokens: &mut Tokens) -> Result<(), String> {
+    let number: u128 = tokens.next("a number")?.parse().map_err(|_| "so many are a number")?;
     let first = 1_000_000 * u128::from(world.state.index());
     for request in first..first + number {
         world.request = Some(RequestId(request));
@@ -189,9 +189,9 @@ fn set_clock(world: &mut World, time: &str, zone_offset_s: i32) -> Result<(), St
     let number = |text: &str| text.parse::<i64>().map_err(|_| format!("no time of day: {time}"));
     let (hours, minutes) = time.split_once(':').ok_or_else(|| format!("no time of day: {time}"))?;
     world.zone_offset_s = zone_offset_s;
-    let wanted_ms = (number(hours)? * 60 + number(minutes)?) * 60_000;
+    let target_ms = (number(hours)? * 60 + number(minutes)?) * 60_000;
     let shown_ms = (world.now_ms as i64 + world.wall_ahead_ms + i64::from(zone_offset_s) * 1_000).rem_euclid(DAY_MS);
-    world.wall_ahead_ms += wanted_ms - shown_ms;
+    world.wall_ahead_ms += target_ms - shown_ms;
     Ok(())
 }
 
@@ -219,26 +219,26 @@ fn wait(world: &mut World, ms: u64) -> Result<(), String> {
     Ok(())
 }
 
-fn show(world: &World, words: &mut Words) -> Result<Vec<String>, String> {
+fn show(world: &World, tokens: &mut Tokens) -> Result<Vec<String>, String> {
     let state = &world.state;
-    let lines = match words.next("what to show")?.as_str() {
-        "group" => vec![show_group(world, &words.next("a group")?)?],
-        "waiting" => vec![show_waiting(world, &words.next("a group")?)?],
-        "failback" => vec![show_failback(world, &words.next("a group")?)?],
-        "resource" => vec![show_resource(world, &words.next("a resource")?)?],
-        "wanted" => show_wanted(world, &words.next("a node")?)?,
-        "start" => show_start(world, &words.next("a resource")?)?,
+    let lines = match tokens.next("what to show")?.as_str() {
+        "group" => vec![show_group(world, &tokens.next("a group")?)?],
+        "waiting" => vec![show_waiting(world, &tokens.next("a group")?)?],
+        "failback" => vec![show_failback(world, &tokens.next("a group")?)?],
+        "resource" => vec![show_resource(world, &tokens.next("a resource")?)?],
+        "wanted" => show_wanted(world, &tokens.next("a node")?)?,
+        "start" => show_start(world, &tokens.next("a resource")?)?,
         "members" => show_members(world),
         "leases" => show_leases(world),
         "level" => vec![sets::show_level(world)],
-        "changes" => together::show_changes(world),
+        "changes" => transactions::show_changes(world),
         "time" => vec![sets::show_time(world)],
-        "property" => vec![show_property(world, words)?],
+        "property" => vec![show_property(world, tokens)?],
         "can-depend" => {
-            let (dependent, provider) = (words.next("a resource")?, words.next("a provider")?);
+            let (dependent, provider) = (tokens.next("a resource")?, tokens.next("a provider")?);
             match state.can_depend(&dependent, &provider) {
                 Ok(()) => vec!["possible".into()],
-                Err(refusal) => vec![account::refused(&refusal.into())],
+                Err(refusal) => vec![transcript::refused(&refusal.into())],
             }
         }
         "due" => match state.next_due() {
@@ -246,13 +246,13 @@ fn show(world: &World, words: &mut Words) -> Result<Vec<String>, String> {
             Some(at) => vec![format!("the next tick is due in {} ms", at.since_ms(state.time()))],
         },
         "value" => {
-            let (path, name) = (words.next("a path")?, words.next("a name")?);
+            let (path, name) = (tokens.next("a path")?, tokens.next("a name")?);
             match state.hive().value(&path, &name) {
                 None => vec!["no such value".into()],
                 Some(value) => vec![format!("{value:?}")],
             }
         }
-        "key" => match state.hive().key(&words.next("a path")?) {
+        "key" => match state.hive().key(&tokens.next("a path")?) {
             None => vec!["no such key".into()],
             Some(key) => {
                 let subkeys = key.subkeys().map(|key| format!("{}\\", key.name()));
@@ -261,7 +261,7 @@ fn show(world: &World, words: &mut Words) -> Result<Vec<String>, String> {
         },
         other => return Err(format!("cannot show {other:?}")),
     };
-    words.end()?;
+    tokens.expect_end()?;
     Ok(lines)
 }
 
@@ -285,20 +285,20 @@ fn show_waiting(world: &World, name: &str) -> Result<String, String> {
     Ok(match state.waiting(group) {
         None => format!("waits for nothing, status {bits:#x}"),
         Some(waiting) => {
-            format!("waits, because {} [{}], status {bits:#x}", state.waiting_in_words(&waiting), waiting.rule())
+            format!("waits, because {} [{}], status {bits:#x}", state.describe_wait(&waiting), waiting.rule())
         }
     })
 }
 
 fn show_failback(world: &World, name: &str) -> Result<String, String> {
     let (group, state) = (world.group(name)?, &world.state);
-    let standing = match state.group_runtime(group).and_then(|group| group.failback) {
+    let status = match state.group_runtime(group).and_then(|group| group.failback) {
         None => "does not go back",
         Some(Failback::Due) => "goes back when it is at rest",
         Some(Failback::AtWindow { .. }) => "goes back when its window begins",
     };
     let target = state.failback_target(group).map_or("nowhere".into(), |node| format!("node {node}"));
-    Ok(format!("{standing}; it would go to {target}"))
+    Ok(format!("{status}; it would go to {target}"))
 }
 
 fn show_resource(world: &World, name: &str) -> Result<String, String> {
@@ -311,13 +311,13 @@ fn show_resource(world: &World, name: &str) -> Result<String, String> {
         runtime.restarts.len(),
         runtime.state_sequence,
         runtime.status_code,
-        runtime.status_words()
+        runtime.status_string()
     ))
 }
 
 fn show_wanted(world: &World, node: &str) -> Result<Vec<String>, String> {
     let resources = &world.state.config().resources;
-    let wanted = world.state.wanted(world.node(node)?).into_iter().filter_map(|wanted| {
+    let wanted = world.state.assignments(world.node(node)?).into_iter().filter_map(|wanted| {
         let resource = resources.get(&wanted.resource).filter(|resource| !resource.core)?;
         let (demand, name) = (wanted.demand, &resource.name);
         Some(format!("{demand:?} {name}, attempt {}, epoch {}", wanted.attempt.0, wanted.epoch.0))
@@ -326,7 +326,7 @@ fn show_wanted(world: &World, node: &str) -> Result<Vec<String>, String> {
 }
 
 fn show_start(world: &World, resource: &str) -> Result<Vec<String>, String> {
-    let Some(spec) = world.state.start_of(world.resource(resource)?) else {
+    let Some(spec) = world.state.start_spec(world.resource(resource)?) else {
         return Ok(vec!["not to be started".into()]);
     };
     let mut lines = vec![
@@ -338,10 +338,10 @@ fn show_start(world: &World, resource: &str) -> Result<Vec<String>, String> {
     if spec.separate_monitor {
         lines.push("a host of its own".into());
     }
-    let names = spec.names_of_machine();
+    let names = spec.host_names();
     lines.extend(names.map(|names| format!("on a machine called {}.{}", names.host, names.domain)));
     lines.extend(spec.properties.iter().map(|(name, value)| format!("{name} = {value:?}")));
-    lines.extend(spec.checkpoints.iter().map(checkpoints::in_words));
+    lines.extend(spec.checkpoints.iter().map(checkpoints::describe));
     Ok(lines)
 }
 
@@ -357,23 +357,26 @@ fn show_leases(world: &World) -> Vec<String> {
 }
 
 fn show_members(world: &World) -> Vec<String> {
-    let facts = world.state.members();
-    let active = |life: bool| if life { "active" } else { "not active" };
-    let mut lines: Vec<String> =
-        facts.members.iter().map(|(node, life)| format!("node {node}: {}", active(life.is_some()))).collect();
-    let (delay, lease, longest) = (facts.delay_ms, facts.lease_ms, facts.longest_lease_ms);
+    let membership = world.state.members();
+    let active = |incarnation: bool| if incarnation { "active" } else { "not active" };
+    let mut lines: Vec<String> = membership
+        .members
+        .iter()
+        .map(|(node, incarnation)| format!("node {node}: {}", active(incarnation.is_some())))
+        .collect();
+    let (delay, lease, longest) = (membership.delay_ms, membership.lease_ms, membership.longest_lease_ms);
     lines.push(format!("delay {delay} ms, lease {lease} ms, longest lease {longest} ms"));
-    let own = facts.own_leases.iter();
+    let own = membership.hand_over_leases.iter();
     lines
         .extend(own.map(|(node, lease, longest)| format!("node {node}: lease {lease} ms, longest lease {longest} ms")));
     lines
 }
 
 /// `property KIND [NAME] PROPERTY`, KIND as in `set`.
-fn show_property(world: &World, words: &mut Words) -> Result<String, String> {
-    let kind = command::kind(&words.next("a kind of object")?)?;
-    let name = if kind == ObjectKind::Cluster { String::new() } else { words.next("a name")? };
-    let property = words.next("a property")?;
+fn show_property(world: &World, tokens: &mut Tokens) -> Result<String, String> {
+    let kind = command::kind(&tokens.next("a kind of object")?)?;
+    let name = if kind == ObjectKind::Cluster { String::new() } else { tokens.next("a name")? };
+    let property = tokens.next("a property")?;
     let listed = world.state.properties(kind, &name, PropertyScope::Common).map_err(|refusal| refusal.to_string())?;
     let found = listed.into_iter().find(|listed| listed.name == property).ok_or("no such property")?;
     Ok(format!("{:?}", found.value))
@@ -383,17 +386,18 @@ fn show_property(world: &World, words: &mut Words) -> Result<String, String> {
 fn notifications(world: &World) -> Vec<String> {
     let state = &world.state;
     let core = |id: &str| {
-        let mut groups = state.config().groups.keys().filter(|group| account::is_core_group(state, **group));
+        let mut groups = state.config().groups.keys().filter(|group| transcript::is_core_group(state, **group));
         let mut resources = state.config().resources.values().filter(|resource| resource.core);
         groups.any(|group| group.to_string() == id) || resources.any(|resource| resource.id.to_string() == id)
     };
-    let told = world.notifications.iter().filter(|told| !core(&told.object_id));
-    told.map(|told| {
-        let buffer: String = told.buffer.iter().map(|byte| format!("{byte:02x}")).collect();
-        format!(
-            "notify {}:{:#x} \"{}\" parent {:?} buffer {buffer}",
-            told.object_type, told.flag, told.name, told.parent_id
-        )
-    })
-    .collect()
+    let notification = world.notifications.iter().filter(|notification| !core(&notification.object_id));
+    notification
+        .map(|notification| {
+            let buffer: String = notification.buffer.iter().map(|byte| format!("{byte:02x}")).collect();
+            format!(
+                "notify {}:{:#x} \"{}\" parent {:?} buffer {buffer}",
+                notification.object_type, notification.flag, notification.name, notification.parent_id
+            )
+        })
+        .collect()
 }

@@ -1,6 +1,6 @@
 //! Steps about group sets, what groups depend on, and versions.
 
-use super::words::Words;
+use super::tokenizer::Tokens;
 use crate::world::World;
 use cluster_state::command::{
     ClusterCommand, Command, GroupCommand, GroupDependency, GroupSetCommand, LogCommand, VaultCommand,
@@ -12,9 +12,9 @@ use model::{ClusterTime, GroupSetId, NodeKeys, Version, VersionRange};
 type Parsed<T = Command> = Result<T, String>;
 
 /// `group-set NAME [with-id-of SET]`
-pub(crate) fn create(world: &mut World, words: &mut Words) -> Parsed {
-    let name = words.next("a name")?;
-    let of = words.behind("with-id-of")?;
+pub(crate) fn create(world: &mut World, tokens: &mut Tokens) -> Parsed {
+    let name = tokens.next("a name")?;
+    let of = tokens.value_after("with-id-of")?;
     let of = of.map(|set| world.state.resolve_group_set(&set).map_err(|refusal| refusal.to_string())).transpose()?;
     let id = of.unwrap_or_else(|| GroupSetId(world.new_guid()));
     Ok(Command::GroupSet(GroupSetCommand::Create { id, name }))
@@ -22,36 +22,36 @@ pub(crate) fn create(world: &mut World, words: &mut Words) -> Parsed {
 
 /// `set-add SET GROUP`, `set-remove SET GROUP`, `set-depend SET on SET`, `set-undepend SET from SET`, `set-depends SET
 /// EXPRESSION`
-pub(crate) fn change(verb: &str, words: &mut Words) -> Parsed {
-    let set = words.next("a group set")?;
-    let mut behind = |keyword: &str| words.behind(keyword)?.ok_or_else(|| format!("{keyword} is missing"));
+pub(crate) fn change(verb: &str, tokens: &mut Tokens) -> Parsed {
+    let set = tokens.next("a group set")?;
+    let mut value_after = |keyword: &str| tokens.value_after(keyword)?.ok_or_else(|| format!("{keyword} is missing"));
     let command = match verb {
-        "set-depend" => GroupSetCommand::AddDependency { set, provider: behind("on")? },
-        "set-undepend" => GroupSetCommand::RemoveDependency { set, provider: behind("from")? },
-        "set-add" => GroupSetCommand::AddGroup { set, group: words.next("a group")? },
+        "set-depend" => GroupSetCommand::AddDependency { set, provider: value_after("on")? },
+        "set-undepend" => GroupSetCommand::RemoveDependency { set, provider: value_after("from")? },
+        "set-add" => GroupSetCommand::AddGroup { set, group: tokens.next("a group")? },
         "set-place" => {
-            let group = words.next("a group")?;
-            let (fault_domain, update_domain) = (number(words)?, number(words)?);
+            let group = tokens.next("a group")?;
+            let (fault_domain, update_domain) = (number(tokens)?, number(tokens)?);
             GroupSetCommand::AddGroupToDomains { set, group, fault_domain, update_domain }
         }
         "set-remote" | "set-unremote" => {
-            let (cluster, provider) = (words.next("a cluster")?, words.next("a set")?);
+            let (cluster, provider) = (tokens.next("a cluster")?, tokens.next("a set")?);
             match verb {
                 "set-remote" => GroupSetCommand::AddRemoteDependency { set, cluster, provider },
                 _ => GroupSetCommand::RemoveRemoteDependency { set, cluster, provider },
             }
         }
-        "set-remove" => GroupSetCommand::RemoveGroup { set, group: words.next("a group")? },
-        _ => GroupSetCommand::SetDependencies { set, expression: words.next("an expression")? },
+        "set-remove" => GroupSetCommand::RemoveGroup { set, group: tokens.next("a group")? },
+        _ => GroupSetCommand::SetDependencies { set, expression: tokens.next("an expression")? },
     };
     Ok(Command::GroupSet(command))
 }
 
 /// `availability-set NAME FAULT UPDATE [spare]`
-pub(crate) fn create_availability_set(world: &mut World, words: &mut Words) -> Parsed {
-    let (id, name) = (GroupSetId(world.new_guid()), words.next("a name")?);
-    let (fault_domains, update_domains) = (number(words)?, number(words)?);
-    let reserve_spare_node = words.take("spare");
+pub(crate) fn create_availability_set(world: &mut World, tokens: &mut Tokens) -> Parsed {
+    let (id, name) = (GroupSetId(world.new_guid()), tokens.next("a name")?);
+    let (fault_domains, update_domains) = (number(tokens)?, number(tokens)?);
+    let reserve_spare_node = tokens.accept("spare");
     Ok(Command::GroupSet(GroupSetCommand::CreateAvailabilitySet {
         id,
         name,
@@ -61,22 +61,22 @@ pub(crate) fn create_availability_set(world: &mut World, words: &mut Words) -> P
     }))
 }
 
-fn number(words: &mut Words) -> Result<u32, String> {
-    words.next("a number")?.parse().map_err(|_| "a number is meant".to_owned())
+fn number(tokens: &mut Tokens) -> Result<u32, String> {
+    tokens.next("a number")?.parse().map_err(|_| "a number is meant".to_owned())
 }
 
 /// `group-depend A on [set] B`, `group-undepend A from [set] B`, `group-depends A EXPRESSION`
-pub(crate) fn depend(verb: &str, words: &mut Words) -> Parsed {
-    let group = words.next("a group")?;
+pub(crate) fn depend(verb: &str, tokens: &mut Tokens) -> Parsed {
+    let group = tokens.next("a group")?;
     let change = match verb {
-        "group-depends" => GroupDependency::Set { expression: words.next("an expression")? },
+        "group-depends" => GroupDependency::Set { expression: tokens.next("an expression")? },
         _ => {
             let (keyword, adds) = if verb == "group-depend" { ("on", true) } else { ("from", false) };
-            if !words.take(keyword) {
+            if !tokens.accept(keyword) {
                 return Err(format!("{keyword} is missing"));
             }
-            let is_set = words.take("set");
-            let provider = words.next("a provider")?;
+            let is_set = tokens.accept("set");
+            let provider = tokens.next("a provider")?;
             match (adds, is_set) {
                 (true, false) => GroupDependency::Add { provider },
                 (false, false) => GroupDependency::Remove { provider },
@@ -89,8 +89,8 @@ pub(crate) fn depend(verb: &str, words: &mut Words) -> Parsed {
 }
 
 /// `upgrade check|perform|clear|NUMBER`
-pub(crate) fn upgrade(words: &mut Words) -> Parsed {
-    let action = match words.next("what to upgrade")?.as_str() {
+pub(crate) fn upgrade(tokens: &mut Tokens) -> Parsed {
+    let action = match tokens.next("what to upgrade")?.as_str() {
         "clear" => return Ok(Command::Cluster(ClusterCommand::ClearUpgrade)),
         "check" => 1,
         "perform" => 2,
@@ -106,8 +106,8 @@ pub(crate) fn version(text: &str) -> Option<Version> {
 }
 
 /// `versions 1..2.1` behind a node that joins.
-pub(crate) fn versions(words: &mut Words) -> Parsed<Option<VersionRange>> {
-    let Some(text) = words.behind("versions")? else { return Ok(None) };
+pub(crate) fn versions(tokens: &mut Tokens) -> Parsed<Option<VersionRange>> {
+    let Some(text) = tokens.value_after("versions")? else { return Ok(None) };
     let bad = || format!("versions are written 1..2.1, not {text}");
     let (lowest, highest) = text.split_once("..").ok_or_else(bad)?;
     let range = version(lowest).zip(version(highest)).map(|(lowest, highest)| VersionRange { lowest, highest });
@@ -129,7 +129,7 @@ pub(crate) fn show_level(world: &World) -> String {
         Some(target) => line.push_str(&format!(", can go to {target}")),
         None => line.push_str(", not all nodes can go higher"),
     }
-    match state.check_runnable(model::level::THIS_PROGRAM) {
+    match state.check_runnable(model::level::SUPPORTED_VERSIONS) {
         Ok(()) => line,
         Err(_) => line + ", which this program cannot run",
     }
@@ -150,14 +150,14 @@ pub(crate) fn readiness(readiness: Readiness, now: ClusterTime) -> String {
 }
 
 /// `fault add ID DESCRIPTION [by PROVIDER] [code N]`, `fault remove ID`
-pub(crate) fn fault(words: &mut Words) -> Parsed {
-    let what = words.next("what to do with a fault")?;
-    let id = words.next("an id")?;
+pub(crate) fn fault(tokens: &mut Tokens) -> Parsed {
+    let what = tokens.next("what to do with a fault")?;
+    let id = tokens.next("an id")?;
     let command = match what.as_str() {
         "add" => {
-            let description = words.next("a description")?;
-            let provider = words.behind("by")?.unwrap_or_default();
-            let code = words.behind("code")?.map_or(Ok(0), |code| code.parse());
+            let description = tokens.next("a description")?;
+            let provider = tokens.value_after("by")?.unwrap_or_default();
+            let code = tokens.value_after("code")?.map_or(Ok(0), |code| code.parse());
             let error_code = code.map_err(|_| "a code is a number")?;
             let fault = HealthFault { id, description, provider, error_code, ..HealthFault::default() };
             ClusterCommand::AddHealthFault(fault)
@@ -169,32 +169,32 @@ pub(crate) fn fault(words: &mut Words) -> Parsed {
 }
 
 /// `vault key NODE BYTE`, `vault keys NODE BYTE`, `vault generation N for NODE ...`, `vault wrap N for NODE BYTE`: keys of 32 and wrapped keys of 80 equal bytes
-pub(crate) fn vault(world: &World, words: &mut Words) -> Parsed<LogCommand> {
+pub(crate) fn vault(world: &World, tokens: &mut Tokens) -> Parsed<LogCommand> {
     let node_id = |name: &str| world.state.resolve_node(name).map_err(|refusal| refusal.to_string());
     let number = |text: String| text.parse::<u32>().map_err(|_| format!("not a number: {text}"));
     let key = |byte: u32| vec![byte as u8; 32].into();
     let wrap = |byte: u32| vec![byte as u8; 80].into();
-    let command = match words.next("what to do with the vault")?.as_str() {
+    let command = match tokens.next("what to do with the vault")?.as_str() {
         "key" => {
-            let node = words.next("a node")?;
+            let node = tokens.next("a node")?;
             // One that is not there is refused by the state.
             let node = node_id(&node).unwrap_or(model::NodeId(99));
-            VaultCommand::NodeKey { node, public: key(number(words.next("a byte")?)?) }
+            VaultCommand::NodeKey { node, public: key(number(tokens.next("a byte")?)?) }
         }
         "keys" => {
-            let node = node_id(&words.next("a node")?)?;
-            let byte = number(words.next("a byte")?)? as u8;
+            let node = node_id(&tokens.next("a node")?)?;
+            let byte = number(tokens.next("a byte")?)? as u8;
             VaultCommand::NodeKeys { node, keys: NodeKeys { sealing: [byte; 32], signing: [byte; 32] }, pass: None }
         }
         "generation" => {
-            let generation = number(words.next("a generation")?)?;
-            let nodes = words.rest().into_iter().skip(1).map(|node| Ok((node_id(&node)?, wrap(generation))));
+            let generation = number(tokens.next("a generation")?)?;
+            let nodes = tokens.rest().into_iter().skip(1).map(|node| Ok((node_id(&node)?, wrap(generation))));
             VaultCommand::Generation { generation, wraps: nodes.collect::<Parsed<_>>()? }
         }
         "wrap" => {
-            let generation = number(words.next("a generation")?)?;
-            let node = words.behind("for")?.ok_or("for whom?")?;
-            let public = key(number(words.next("a byte")?)?);
+            let generation = number(tokens.next("a generation")?)?;
+            let node = tokens.value_after("for")?.ok_or("for whom?")?;
+            let public = key(number(tokens.next("a byte")?)?);
             VaultCommand::Wrap { generation, node: node_id(&node)?, public, wrap: wrap(generation) }
         }
         other => return Err(format!("the vault does not {other:?}")),

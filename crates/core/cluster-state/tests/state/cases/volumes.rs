@@ -1,15 +1,15 @@
 //! Shared volumes.
 
-use super::words::Words;
+use super::tokenizer::Tokens;
 use crate::world::World;
 use cluster_state::command::MemberCommand;
 use model::NodeId;
 
 /// `lacks-volumes [earlier-life] [DISK WHY ...]`: all shared volumes that the node does not have.
-pub(crate) fn lacks(world: &World, node: NodeId, words: &mut Words) -> Result<MemberCommand, String> {
-    let incarnation = world.life(node, words.take("earlier-life"));
-    let words = words.rest();
-    let missing = words.chunks(2).map(|pair| match pair {
+pub(crate) fn lacks(world: &World, node: NodeId, tokens: &mut Tokens) -> Result<MemberCommand, String> {
+    let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
+    let tokens = tokens.rest();
+    let missing = tokens.chunks(2).map(|pair| match pair {
         [disk, why] => Ok((world.resource(disk)?, why.clone())),
         _ => Err("a disk has a reason".to_owned()),
     });

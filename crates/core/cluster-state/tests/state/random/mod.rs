@@ -1,9 +1,9 @@
 //! Random requests, reports, deaths and waiting, with every invariant checked after every entry; then the cluster is healed
 //! and has to come to rest with everything running that is to run.
 
-mod company;
-mod foresight;
-mod order;
+mod placement;
+mod plans;
+mod start_order;
 
 use crate::invariants;
 use crate::world::World;
@@ -55,8 +55,8 @@ enum Action {
     Healthy(u8),
     Wait(u64),
     /// What keeps groups together or apart.
-    Company(company::Change),
-    Order(order::Change),
+    Placement(placement::Change),
+    StartOrder(start_order::Change),
 }
 
 fn node() -> impl Strategy<Value = u32> {
@@ -128,17 +128,17 @@ fn action() -> impl Strategy<Value = Action> {
         3 => (index(), status(), 0..3u64).prop_map(|(resource, status, age)| Action::LateReport(resource, status, age)),
         12 => any::<u8>().prop_map(Action::Healthy),
         6 => prop_oneof![0..=2_000u64, Just(60_000), Just(4_000_000)].prop_map(Action::Wait),
-        6 => company::change().prop_map(Action::Company),
-        8 => order::change().prop_map(Action::Order),
+        6 => placement::change().prop_map(Action::Placement),
+        8 => start_order::change().prop_map(Action::StartOrder),
     ]
 }
 
 /// Which earlier resources of the group each one needs: an AND of OR sets of positions.
-type Needs = Vec<Vec<Index>>;
+type Dependencies = Vec<Vec<Index>>;
 
-fn group_shape() -> impl Strategy<Value = Vec<Needs>> {
-    let needs = proptest::collection::vec(proptest::collection::vec(any::<Index>(), 1..3), 0..3);
-    proptest::collection::vec(needs, 0..5)
+fn group_shape() -> impl Strategy<Value = Vec<Dependencies>> {
+    let dependencies = proptest::collection::vec(proptest::collection::vec(any::<Index>(), 1..3), 0..3);
+    proptest::collection::vec(dependencies, 0..5)
 }
 
 struct Run {
@@ -148,7 +148,7 @@ struct Run {
 }
 
 impl Run {
-    fn new(shapes: &[Vec<Needs>]) -> Run {
+    fn new(shapes: &[Vec<Dependencies>]) -> Run {
         let mut world = World::new();
         let form = world.form("C", (1..=NODES).map(|number| format!("n{number}")));
         world.apply(form);
@@ -162,17 +162,17 @@ impl Run {
         run
     }
 
-    fn create_group(&mut self, number: usize, shape: &[Needs]) {
+    fn create_group(&mut self, number: usize, shape: &[Dependencies]) {
         let id = GroupId(self.world.new_guid());
         let name = format!("G{number}");
         let owner = NodeId(1 + number as u32 % NODES);
-        self.must(Command::Group(GroupCommand::Create { id, name: name.clone(), group_type: 9_999, owner }));
+        self.apply_ok(Command::Group(GroupCommand::Create { id, name: name.clone(), group_type: 9_999, owner }));
         self.groups.push(id);
         let mut members: Vec<String> = Vec::new();
-        for needs in shape {
+        for dependencies in shape {
             let id = ResourceId(self.world.new_guid());
             let resource = format!("{name}r{}", members.len());
-            self.must(Command::Resource(ResourceCommand::Create {
+            self.apply_ok(Command::Resource(ResourceCommand::Create {
                 id,
                 group: name.clone(),
                 name: resource.clone(),
@@ -180,13 +180,16 @@ impl Run {
                 separate_monitor: false,
             }));
             self.resources.push(id);
-            let expression = expression(needs, &members);
-            self.must(Command::Resource(ResourceCommand::SetDependencies { resource: resource.clone(), expression }));
+            let expression = expression(dependencies, &members);
+            self.apply_ok(Command::Resource(ResourceCommand::SetDependencies {
+                resource: resource.clone(),
+                expression,
+            }));
             members.push(resource);
         }
     }
 
-    fn must(&mut self, command: impl Into<LogCommand>) {
+    fn apply_ok(&mut self, command: impl Into<LogCommand>) {
         let command = command.into();
         let reply = self.world.apply(command.clone()).reply;
         assert!(matches!(reply, Some(Ok(_))), "{command:?}: {reply:?}");
@@ -216,8 +219,8 @@ impl Run {
                 }
                 None
             }
-            Action::Company(change) => Some(company::command(self, change)?.into()),
-            Action::Order(change) => Some(order::command(self, change).into()),
+            Action::Placement(change) => Some(placement::command(self, change)?.into()),
+            Action::StartOrder(change) => Some(start_order::command(self, change).into()),
             Action::Wait(ms) => {
                 self.wait(*ms);
                 None
@@ -229,9 +232,9 @@ impl Run {
             }
             other => {
                 let group = self.group_command(other).map(Command::Group);
-                let asked = group.or_else(|| self.node_command(other).map(Command::Node)).map(LogCommand::Asked);
-                let said = asked.or_else(|| self.member_command(other).map(LogCommand::Member));
-                said.or_else(|| self.resource_command(other))
+                let request = group.or_else(|| self.node_command(other).map(Command::Node)).map(LogCommand::Client);
+                let command = request.or_else(|| self.member_command(other).map(LogCommand::Member));
+                command.or_else(|| self.resource_command(other))
             }
         }
     }
@@ -288,7 +291,7 @@ impl Run {
                         incarnation,
                         number,
                         version: "0.2.0".into(),
-                        versions: model::level::THIS_PROGRAM,
+                        versions: model::level::SUPPORTED_VERSIONS,
                     },
                     _ => MemberCommand::HandOver { node, incarnation, number, lease_ms },
                 }
@@ -305,7 +308,7 @@ impl Run {
             Action::Released(node) => {
                 let node = NodeId(*node);
                 let incarnation = self.world.state.active_incarnation(node)?;
-                let wanted = self.world.state.wanted(node);
+                let wanted = self.world.state.assignments(node);
                 let groups = wanted.into_iter().map(|wanted| (wanted.group, wanted.epoch)).collect();
                 MemberCommand::Released { node, incarnation, cause: ReleaseCause::ServiceDied, groups }
             }
@@ -313,7 +316,7 @@ impl Run {
         })
     }
 
-    fn is_ending(&self, resource: &Index) -> bool {
+    fn is_terminating(&self, resource: &Index) -> bool {
         let runtime = self.resource(resource).and_then(|id| self.world.state.resource_runtime(id));
         runtime.is_some_and(|runtime| runtime.terminating)
     }
@@ -336,7 +339,9 @@ impl Run {
                 ResourceCommand::ChangeGroup { resource: text(resource)?, group: self.group(group) }
             }
             // While both are being terminated, a new order comes too late.
-            Action::AddDependency(resource, provider) if self.is_ending(resource) && self.is_ending(provider) => {
+            Action::AddDependency(resource, provider)
+                if self.is_terminating(resource) && self.is_terminating(provider) =>
+            {
                 return None;
             }
             Action::AddDependency(resource, provider) => {
@@ -402,10 +407,10 @@ impl Run {
     }
 }
 
-fn expression(needs: &Needs, members: &[String]) -> String {
+fn expression(dependencies: &Dependencies, members: &[String]) -> String {
     let mut used = Vec::new();
     let mut sets = Vec::new();
-    for set in needs.iter().filter(|_| !members.is_empty()) {
+    for set in dependencies.iter().filter(|_| !members.is_empty()) {
         let mut names = Vec::new();
         for index in set {
             let name = &members[index.index(members.len())];
@@ -422,14 +427,14 @@ fn expression(needs: &Needs, members: &[String]) -> String {
 }
 
 /// In a healthy cluster at rest everything runs that is to run and may run.
-fn check_rest(state: &State) {
+fn check_converged(state: &State) {
     for resource in state.config().resources.values() {
         let runtime = state.resource_runtime(resource.id).expect("every resource has a runtime part");
         assert!(!runtime.state.is_pending(), "\"{}\" is {} in a healthy cluster", resource.name, runtime.state);
         let (group, config) = (state.group_runtime(resource.group).unwrap(), &state.config().groups[&resource.group]);
         assert!(group.moving.is_none(), "\"{}\" goes on moving in a healthy cluster", config.name);
         let persistent = resource.persistent_online.unwrap_or(config.persistent_online);
-        let wanted = runtime.asked.unwrap_or(persistent);
+        let wanted = runtime.requested_online.unwrap_or(persistent);
         let free = wanted && runtime.hold.is_none() && runtime.recovery == Recovery::Free && !config.deleting;
         let provided = resource.dependencies.satisfied(|provider| {
             state.resource_runtime(*provider).is_some_and(|provider| provider.state == ResourceState::Online)
@@ -458,15 +463,15 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: cases(), ..ProptestConfig::default() })]
 
     #[test]
-    fn whatever_happens_the_invariants_hold_and_a_healed_cluster_comes_to_rest(
+    fn invariants_hold_and_healed_cluster_converges(
         shapes in proptest::collection::vec(group_shape(), 1..4),
         anti_affine: bool,
         actions in proptest::collection::vec(action(), 1..120),
     ) {
         let mut run = Run::new(&shapes);
-        company::make_sites(&mut run);
+        placement::create_sites(&mut run);
         if anti_affine {
-            company::part_all(&mut run);
+            placement::separate_all_groups(&mut run);
         }
         for (number, action) in actions.iter().enumerate() {
             run.act(action);
@@ -475,7 +480,7 @@ proptest! {
             }
         }
         run.heal();
-        check_rest(&run.world.state);
+        check_converged(&run.world.state);
         invariants::check_derived(&run.world.state);
     }
 }

@@ -1,6 +1,6 @@
 //! Writes into a PostgreSQL server, for scripts: each line of standard input is answered as soon as writing goes on, and its end has everything compared.
 
-use lab::commits::{Commits, Kept};
+use lab::postgres::{CommitReport, CommitWriter};
 use std::io::{Error, Result, stdin};
 use std::process::Command;
 use std::time::{Duration, Instant};
@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 const DEADLINE: Duration = Duration::from_secs(120);
 
 pub fn run(host: &str) -> Result<()> {
-    let here = |program: &str| Command::new(program);
-    let commits = Commits::begin(&here, host);
+    let local_command = |program: &str| Command::new(program);
+    let commits = CommitWriter::create(&local_command, host);
     commits.write_during(|| {
         let mut since = Instant::now();
         for _ in stdin().lines() {
@@ -18,7 +18,7 @@ pub fn run(host: &str) -> Result<()> {
             since = Instant::now();
         }
     });
-    let Kept { acknowledged, kept, lost } = commits.check();
-    println!("{acknowledged} acknowledged commits, {kept} kept, {} lost", lost.len());
+    let CommitReport { acknowledged, stored, lost } = commits.check();
+    println!("{acknowledged} acknowledged commits, {stored} kept, {} lost", lost.len());
     if lost.is_empty() { Ok(()) } else { Err(Error::other(format!("lost are {lost:?}"))) }
 }

@@ -11,11 +11,11 @@ pub fn run(addresses: &[&str]) -> io::Result<()> {
     let node = std::env::var("QUORATE_NODE")
         .unwrap_or_else(|_| rustix::system::uname().nodename().to_string_lossy().into_owned());
     let epoch = std::env::var("QUORATE_GROUP_EPOCH").unwrap_or_else(|_| "0".to_owned());
-    let answer = format!(" {node} {epoch}");
+    let suffix = format!(" {node} {epoch}");
     let sockets = addresses.iter().map(|address| open(address)).collect::<io::Result<Vec<UdpSocket>>>()?;
     std::thread::scope(|scope| {
         for socket in &sockets {
-            scope.spawn(|| serve(socket, answer.as_bytes()));
+            scope.spawn(|| serve(socket, suffix.as_bytes()));
         }
     });
     Ok(())
@@ -34,12 +34,12 @@ fn open(address: &str) -> io::Result<UdpSocket> {
     Ok(socket.into())
 }
 
-fn serve(socket: &UdpSocket, answer: &[u8]) {
+fn serve(socket: &UdpSocket, suffix: &[u8]) {
     let mut buffer = [0; REQUEST_BYTES_MAX];
     loop {
         // An error is about an earlier answer that did not arrive.
         let Ok((bytes, client)) = socket.recv_from(&mut buffer) else { continue };
         // What cannot be sent is lost, as the client will notice.
-        let _ = socket.send_to(&[&buffer[..bytes], answer].concat(), client);
+        let _ = socket.send_to(&[&buffer[..bytes], suffix].concat(), client);
     }
 }

@@ -25,14 +25,14 @@ lab commits HOST                                    writes into a PostgreSQL ser
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
-    let done = match words[..] {
-        ["hold", "switch", folder] => hold::switch(folder),
+    let args: Vec<&str> = arguments.iter().map(String::as_str).collect();
+    let result = match args[..] {
+        ["hold", "switch", dir] => hold::switch(dir),
         ["hold", "node", name, files] => hold::node(name, files),
         ["hold", "client"] => hold::client(),
-        ["disk", image, place] => disk::keep(image, place),
+        ["disk", image, path] => disk::supervise(image, path),
         ["spawn", log, program, ref arguments @ ..] => spawn::daemon(log, program, arguments),
-        ["keep", program, ref arguments @ ..] => spawn::keep(program, arguments),
+        ["keep", program, ref arguments @ ..] => spawn::supervise(program, arguments),
         ["echo", ref addresses @ ..] if !addresses.is_empty() => echo::run(addresses),
         ["listen", address] => listen(address),
         ["qemu", ref options @ ..] => qemu::run(options),
@@ -43,10 +43,10 @@ fn main() -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    match done {
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            eprintln!("lab {}: {error}", words[0]);
+            eprintln!("lab {}: {error}", args[0]);
             ExitCode::FAILURE
         }
     }
@@ -57,7 +57,7 @@ fn listen(address: &str) -> std::io::Result<()> {
 }
 
 /// Blocks until no process holds the other end of standard input.
-fn wait_for_end_of_input() {
+fn wait_for_stdin_eof() {
     use std::io::Read;
     let mut input = std::io::stdin().lock();
     let mut ignored = [0; 64];

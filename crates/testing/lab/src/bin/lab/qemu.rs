@@ -59,7 +59,7 @@ pub fn run(options: &[&str]) -> io::Result<()> {
     for path in values("-qmp", "unix:") {
         machine.listen(path, |machine, connection| drop(machine.serve_qmp(connection)))?;
     }
-    machine.count()
+    machine.run_guest()
 }
 
 fn append(path: &Path) -> io::Result<File> {
@@ -71,7 +71,7 @@ impl Machine {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn count(&self) -> io::Result<()> {
+    fn run_guest(&self) -> io::Result<()> {
         let mut serial = append(&self.serial)?;
         loop {
             let mut state = self.state();

@@ -6,11 +6,11 @@ use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 
 /// EX_TEMPFAIL (`sysexits.h(3head)`): the service wants another life.
-const START_AGAIN: i32 = 75;
+const EXIT_RESTART: i32 = 75;
 
 /// Starts it in a process group of its own and ends: its parent is then the node's pid 1.
 pub fn daemon(log: &str, program: &str, arguments: &[&str]) -> io::Result<()> {
-    crate::cgroup::enter_that_of_pid_1();
+    crate::cgroup::enter_init_cgroup();
     let log = OpenOptions::new().create(true).append(true).open(log)?;
     let child = Command::new(program)
         .args(arguments)
@@ -25,10 +25,10 @@ pub fn daemon(log: &str, program: &str, arguments: &[&str]) -> io::Result<()> {
 }
 
 /// What a service manager does with a service that asks to be started again.
-pub fn keep(program: &str, arguments: &[&str]) -> io::Result<()> {
+pub fn supervise(program: &str, arguments: &[&str]) -> io::Result<()> {
     loop {
         let status = Command::new(program).args(arguments).status()?;
-        if status.code() != Some(START_AGAIN) {
+        if status.code() != Some(EXIT_RESTART) {
             // A service that was killed leaves no word in its log.
             eprintln!("the service has ended with {status}");
             return Ok(());

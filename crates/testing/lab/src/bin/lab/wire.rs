@@ -10,44 +10,49 @@ const PACKET_BYTES_MAX: usize = 1024;
 const ICMP_HEADER_BYTES: usize = 8;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Form {
+enum PacketKind {
     Datagram,
     Echo4,
     Echo6,
 }
 
-pub struct Wire {
+pub struct ProbeSocket {
     /// A raw socket too: the calls are the same.
     socket: UdpSocket,
-    form: Form,
+    packet_kind: PacketKind,
     /// Tells our echoes from those of others.
     identifier: u16,
 }
 
-impl Wire {
+impl ProbeSocket {
     /// One for IPv4, one for IPv6.
-    pub fn open(as_ping: bool) -> io::Result<[Wire; 2]> {
-        let open = |domain: Domain, form: Form| {
-            let (kind, protocol) = match form {
-                Form::Datagram => (Type::DGRAM, Protocol::UDP),
-                Form::Echo4 => (Type::RAW, Protocol::ICMPV4),
-                Form::Echo6 => (Type::RAW, Protocol::ICMPV6),
+    pub fn open(as_ping: bool) -> io::Result<[ProbeSocket; 2]> {
+        let open = |domain: Domain, packet_kind: PacketKind| {
+            let (kind, protocol) = match packet_kind {
+                PacketKind::Datagram => (Type::DGRAM, Protocol::UDP),
+                PacketKind::Echo4 => (Type::RAW, Protocol::ICMPV4),
+                PacketKind::Echo6 => (Type::RAW, Protocol::ICMPV6),
             };
             let socket = Socket::new(domain, kind, Some(protocol))?;
             socket.set_nonblocking(true)?;
             // An identifier is all that two probes of one machine differ in.
-            Ok::<Wire, io::Error>(Wire { socket: socket.into(), form, identifier: std::process::id() as u16 })
+            Ok::<ProbeSocket, io::Error>(ProbeSocket {
+                socket: socket.into(),
+                packet_kind,
+                identifier: std::process::id() as u16,
+            })
         };
-        let (v4, v6) = if as_ping { (Form::Echo4, Form::Echo6) } else { (Form::Datagram, Form::Datagram) };
+        let (v4, v6) =
+            if as_ping { (PacketKind::Echo4, PacketKind::Echo6) } else { (PacketKind::Datagram, PacketKind::Datagram) };
         Ok([open(Domain::IPV4, v4)?, open(Domain::IPV6, v6)?])
     }
 
     /// What cannot be sent is a request without an answer: no route, no neighbour.
     pub fn send(&self, target: SocketAddr, request: &str) {
-        let packet = match self.form {
-            Form::Datagram => request.as_bytes().to_vec(),
-            Form::Echo4 => echo_request(8, self.identifier, request),
-            Form::Echo6 => echo_request(128, self.identifier, request),
+        let packet = match self.packet_kind {
+            PacketKind::Datagram => request.as_bytes().to_vec(),
+            PacketKind::Echo4 => echo_request(8, self.identifier, request),
+            PacketKind::Echo6 => echo_request(128, self.identifier, request),
         };
         let _ = self.socket.send_to(&packet, target);
     }
@@ -70,19 +75,19 @@ impl Wire {
     }
 
     fn decode<'a>(&self, packet: &'a [u8]) -> Option<&'a [u8]> {
-        let echo = match self.form {
-            Form::Datagram => return Some(packet),
+        let echo = match self.packet_kind {
+            PacketKind::Datagram => return Some(packet),
             // A raw socket of IPv4 gives the header too; its length in words is in the low half of the first byte (`raw(7)`).
-            Form::Echo4 => packet.get(usize::from(packet.first()? & 0x0f) * 4..)?,
-            Form::Echo6 => packet,
+            PacketKind::Echo4 => packet.get(usize::from(packet.first()? & 0x0f) * 4..)?,
+            PacketKind::Echo6 => packet,
         };
-        let is_reply = *echo.first()? == if self.form == Form::Echo4 { 0 } else { 129 };
+        let is_reply = *echo.first()? == if self.packet_kind == PacketKind::Echo4 { 0 } else { 129 };
         let is_ours = echo.get(4..6)? == self.identifier.to_be_bytes();
         (is_reply && is_ours).then(|| echo.get(ICMP_HEADER_BYTES..))?
     }
 }
 
-impl AsFd for Wire {
+impl AsFd for ProbeSocket {
     fn as_fd(&self) -> BorrowedFd<'_> {
         self.socket.as_fd()
     }
@@ -114,7 +119,7 @@ mod tests {
     use super::internet_checksum;
 
     #[test]
-    fn the_checksum_of_the_rfcs_example() {
+    fn checksum_matches_rfc_1071_example() {
         // RFC 1071 3: the sum is ddf2, and the checksum its complement.
         assert_eq!(internet_checksum(&[0x00, 0x01, 0xf2, 0x03, 0xf4, 0xf5, 0xf6, 0xf7]), !0xddf2);
         assert_eq!(internet_checksum(&[0x01]), !0x0100);

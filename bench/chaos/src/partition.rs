@@ -1,0 +1,50 @@
+//! Partitions: which nodes do not reach which.
+
+use crate::fault::Fault;
+use lab::{Cut, Traffic};
+
+/// The cuts of a fault that begins at the first of these nodes; `None` when it is no partition.
+pub fn cuts<'a>(fault: Fault, nodes: &[&'a str]) -> Option<Vec<Cut<'a>>> {
+    let (count, half) = (nodes.len(), nodes.len() / 2);
+    let is_blocked: &dyn Fn(usize, usize) -> bool = match fault {
+        Fault::CutOff | Fault::TcpCut => &|from, to| from == 0 || to == 0,
+        Fault::Halves => &|from, to| (from < half) != (to < half),
+        // The one in the middle reaches both.
+        Fault::Bridge => &|from, to| from != half && to != half && (from < half) != (to < half),
+        Fault::Ring => &|from, to| ![1, count - 1].contains(&from.abs_diff(to)),
+        Fault::Mute => &|from, _| from == 0,
+        Fault::Deaf => &|_, to| to == 0,
+        _ => return None,
+    };
+    let traffic = if fault == Fault::TcpCut { Traffic::Tcp } else { Traffic::All };
+    let pairs = (0..count).flat_map(|from| (0..count).map(move |to| (from, to)));
+    let cut = pairs.filter(|(from, to)| from != to && is_blocked(*from, *to));
+    Some(cut.map(|(from, to)| Cut { from: nodes[from], to: nodes[to], traffic }).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The nodes that each one still reaches.
+    fn reached(fault: Fault, nodes: &[&'static str]) -> Vec<String> {
+        let cuts = cuts(fault, nodes).unwrap();
+        let is_cut = |from: &str, to: &str| cuts.iter().any(|cut| cut.from == from && cut.to == to);
+        let of = |from: &&'static str| nodes.iter().filter(|to| *to != from && !is_cut(from, to)).copied().collect();
+        nodes.iter().map(of).collect()
+    }
+
+    #[test]
+    fn partitions_have_expected_connectivity() {
+        let five = ["a", "b", "c", "d", "e"];
+        assert_eq!(reached(Fault::CutOff, &five), ["", "cde", "bde", "bce", "bcd"]);
+        assert_eq!(reached(Fault::Halves, &five), ["b", "a", "de", "ce", "cd"]);
+        assert_eq!(reached(Fault::Bridge, &five), ["bc", "ac", "abde", "ce", "cd"]);
+        assert_eq!(reached(Fault::Ring, &five), ["be", "ac", "bd", "ce", "ad"]);
+        assert_eq!(reached(Fault::Mute, &five), ["", "acde", "abde", "abce", "abcd"]);
+        assert_eq!(reached(Fault::Deaf, &five), ["bcde", "cde", "bde", "bce", "bcd"]);
+        assert_eq!(reached(Fault::Bridge, &["a", "b", "c"]), ["b", "ac", "b"]);
+        assert!(cuts(Fault::TcpCut, &five).unwrap().iter().all(|cut| cut.traffic == Traffic::Tcp));
+        assert_eq!(cuts(Fault::PowerLost, &five), None);
+    }
+}

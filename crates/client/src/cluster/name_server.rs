@@ -1,0 +1,114 @@
+//! Where the cluster has the names of its Network Names registered.
+
+use crate::{Client, Object, PropertyChange, PropertyScope};
+use api::name_server::{self, NameServer};
+use api::{keys, sealed};
+use model::{Refusal, Value, Version, Win32Code, to_hex};
+use proto::client::TryNameServerRequest;
+use proto::command::value_from_wire;
+
+/// A server of the DNS that takes updates (RFC 2136), and the zone in which the names are to be.
+#[derive(Clone, PartialEq, Eq)]
+pub struct DnsServer {
+    /// `HOST` or `HOST:DEFAULT_NODE_PORT`.
+    pub address: String,
+    pub zone: String,
+    /// `None`: updates are not signed.
+    pub key: Option<DnsKey>,
+}
+
+/// What the server and the cluster share (TSIG).
+#[derive(Clone, PartialEq, Eq)]
+pub struct DnsKey {
+    pub name: String,
+    /// `hmac-sha256` ...
+    pub algorithm: String,
+    pub secret: Vec<u8>,
+}
+
+impl DnsServer {
+    fn request(&self, with_test: bool) -> TryNameServerRequest {
+        let key = self.key.clone().unwrap_or_else(|| DnsKey {
+            name: String::new(),
+            algorithm: String::new(),
+            secret: vec![],
+        });
+        TryNameServerRequest {
+            address: self.address.clone(),
+            zone: self.zone.clone(),
+            key_name: key.name,
+            key_algorithm: key.algorithm,
+            key_secret: key.secret.into(),
+            without_test: !with_test,
+        }
+    }
+}
+
+impl Client {
+    /// What is set, with the secret of the key as the cluster has encrypted it.
+    pub async fn name_server(&self) -> Result<NameServer, Refusal> {
+        let listed = self.properties(Object::Cluster, PropertyScope::Private).await?;
+        let values = listed.into_iter().filter_map(|view| Some((view.name, value_from_wire(view.value?).ok()?)));
+        let values: Vec<(String, Value)> = values.collect();
+        Ok(NameServer::read(values.iter().map(|(name, value)| (name.as_str(), value))))
+    }
+
+    /// Has the service that is asked make a name at the server that is set, and remove it again. Only over the socket of a service, or in TLS.
+    pub async fn test_name_server(&self) -> Result<(), Refusal> {
+        self.try_name_server(TryNameServerRequest::default()).await
+    }
+
+    async fn try_name_server(&self, request: TryNameServerRequest) -> Result<(), Refusal> {
+        let call = |mut rpc: crate::connection::Rpc| {
+            let request = request.clone();
+            async move { rpc.try_name_server(request).await }
+        };
+        self.call(call).await?.refusal.map_or(Ok(()), |refusal| Err(refusal.into()))
+    }
+
+    /// Names are registered there from now on, and removed with their resources. What an earlier server has stays there. `with_test`: refused unless
+    /// [`Client::test_name_server`] would succeed. Refused with ERROR_CLUSTER_UPGRADE_INCOMPLETE before functional level 2.
+    pub async fn set_name_server(&self, server: &DnsServer, with_test: bool) -> Result<(), Refusal> {
+        self.check_level_for_names().await?;
+        self.try_name_server(server.request(with_test)).await?;
+        let mut set = vec![(name_server::ADDRESS, server.address.clone()), (name_server::ZONE, server.zone.clone())];
+        if let Some(key) = &server.key {
+            let owner = match self.value("", keys::CLUSTER_NAME_RESOURCE).await? {
+                Value::Sz(owner) => owner,
+                _ => "Cluster Name".to_owned(),
+            };
+            let container = self.crypt_container(&owner, sealed::CONTAINER, "Quorate", 1, true).await?;
+            let secret = self.encrypt(&container, to_hex(&key.secret).as_bytes()).await?;
+            set.push((name_server::KEY_NAME, key.name.clone()));
+            set.push((name_server::KEY_ALGORITHM, key.algorithm.clone()));
+            set.push((name_server::KEY_SECRET, sealed::to_text(&secret)));
+        }
+        self.set_name_server_properties(set.into_iter().map(|(name, text)| (name, Value::Sz(text))).collect()).await
+    }
+
+    /// No server is asked: every node has the names in its /etc/hosts.
+    pub async fn keep_names_in_hosts_files(&self) -> Result<(), Refusal> {
+        self.check_level_for_names().await?;
+        self.set_name_server_properties(vec![(name_server::HOSTS_FILE, Value::Dword(1))]).await
+    }
+
+    /// Names are registered nowhere from now on. What the name server has stays there.
+    pub async fn clear_name_server(&self) -> Result<(), Refusal> {
+        self.set_name_server_properties(Vec::new()).await
+    }
+
+    /// All others go.
+    async fn set_name_server_properties(&self, set: Vec<(&str, Value)>) -> Result<(), Refusal> {
+        let value = |name: &str| set.iter().find(|(known, _)| *known == name).map(|(_, value)| value.clone());
+        let changes = name_server::PROPERTIES.map(|name| PropertyChange { name: name.into(), value: value(name) });
+        self.set_properties(Object::Cluster, PropertyScope::Private, changes.to_vec()).await.map(drop)
+    }
+
+    async fn check_level_for_names(&self) -> Result<(), Refusal> {
+        if self.cluster().await?.functional_level >= Version::SECOND.level.into() {
+            return Ok(());
+        }
+        let message = "Names are registered only after the functional level of the cluster has been raised";
+        Err(Refusal::new(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message).next("quorate cluster upgrade"))
+    }
+}

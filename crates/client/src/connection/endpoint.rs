@@ -1,0 +1,307 @@
+//! Which cluster to talk to, and where its services listen.
+
+use crate::connection::cluster_file::{self, RemoteNode};
+use model::{Refusal, Win32Code};
+use std::fmt;
+use std::os::unix::net::UnixStream;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// The local service.
+const LOCAL_SOCKET: &str = "/run/quorate/quorate.sock";
+/// Names the cluster for programs that do not.
+const CLUSTER_VARIABLE: &str = "QUORATE_CLUSTER";
+/// What a cluster runs is told its name in that variable, and in this one where the service of its node listens.
+const SOCKET_VARIABLE: &str = "QUORATE_SOCKET";
+
+/// Where a cluster can be reached: one or more services, tried in turn.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Endpoint {
+    targets: Vec<Target>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Target {
+    Unix(PathBuf),
+    /// `host:port`
+    Tcp(String),
+    Remote(RemoteNode),
+    InProcess(InProcessConnector),
+}
+
+/// Makes connections to a service of this process.
+#[derive(Clone)]
+pub(crate) struct InProcessConnector(Arc<dyn Fn() -> std::io::Result<UnixStream> + Send + Sync>);
+
+impl InProcessConnector {
+    pub(crate) fn open(&self) -> std::io::Result<UnixStream> {
+        (self.0)()
+    }
+}
+
+impl PartialEq for InProcessConnector {
+    fn eq(&self, other: &InProcessConnector) -> bool {
+        Arc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+impl Eq for InProcessConnector {}
+
+impl fmt::Debug for InProcessConnector {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Door")
+    }
+}
+
+impl Target {
+    /// The name or the address of the machine.
+    fn host(&self) -> Option<&str> {
+        let (Target::Tcp(address) | Target::Remote(RemoteNode { address, .. })) = self else { return None };
+        address.rsplit_once(':').map(|(host, _)| host.trim_matches(['[', ']']))
+    }
+}
+
+impl Default for Endpoint {
+    /// The local service's socket.
+    fn default() -> Endpoint {
+        Endpoint::unix(LOCAL_SOCKET)
+    }
+}
+
+impl Endpoint {
+    pub fn unix(path: impl Into<PathBuf>) -> Endpoint {
+        Endpoint { targets: vec![Target::Unix(path.into())] }
+    }
+
+    /// `address` is `host:port`.
+    pub fn tcp(address: impl Into<String>) -> Endpoint {
+        Endpoint { targets: vec![Target::Tcp(address.into())] }
+    }
+
+    /// A service of this very process; `open` makes a connection to it.
+    pub fn within(open: impl Fn() -> std::io::Result<UnixStream> + Send + Sync + 'static) -> Endpoint {
+        Endpoint { targets: vec![Target::InProcess(InProcessConnector(Arc::new(open)))] }
+    }
+
+    /// What a user writes: the path of a socket or of a cluster's file (it has a `/`), `host:port`, the folder of a `quorate dev`, or the name
+    /// of a file in `~/.config/quorate/clusters` or `/etc/quorate/clusters`.
+    pub fn parse(text: &str) -> Result<Endpoint, Refusal> {
+        match dev_cluster(Path::new(text)) {
+            Some(endpoint) => Ok(endpoint),
+            None => Endpoint::parse_with(text, &cluster_file::cluster_dirs()),
+        }
+    }
+
+    /// The default cluster: the one in `QUORATE_CLUSTER`, or else the local service, or else, when that has no
+    /// socket, the `quorate dev` cluster of this user.
+    pub fn meant() -> Result<Endpoint, Refusal> {
+        if let Some(name) = std::env::var(CLUSTER_VARIABLE).ok().filter(|name| !name.is_empty()) {
+            return Endpoint::parse(&name);
+        }
+        if Path::new(LOCAL_SOCKET).exists() {
+            return Ok(Endpoint::default());
+        }
+        Ok(default_dev_dir().and_then(|dir| dev_cluster(&dir)).unwrap_or_default())
+    }
+
+    /// The clusters that have a file on this machine, under this name or with such a host. A file that has the name and cannot be read is refused;
+    /// others are passed over.
+    pub fn written_down(
+        is_name: impl Fn(&str) -> bool,
+        is_host: impl Fn(&str) -> bool,
+    ) -> Result<Vec<Endpoint>, Refusal> {
+        Endpoint::search_cluster_files(&cluster_file::cluster_dirs(), is_name, is_host)
+    }
+
+    fn search_cluster_files(
+        dirs: &[PathBuf],
+        is_name: impl Fn(&str) -> bool,
+        is_host: impl Fn(&str) -> bool,
+    ) -> Result<Vec<Endpoint>, Refusal> {
+        let (mut by_name, mut by_host) = (Vec::new(), Vec::new());
+        for dir in dirs {
+            let Ok(entries) = std::fs::read_dir(dir) else { continue };
+            let mut files: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
+            files.sort();
+            for file in files.iter().filter(|file| file.is_file()) {
+                match from_file(file) {
+                    found if file.file_name().and_then(|name| name.to_str()).is_some_and(&is_name) => {
+                        by_name.push(found?)
+                    }
+                    Ok(found) if found.targets.iter().filter_map(Target::host).any(&is_host) => by_host.push(found),
+                    _ => {}
+                }
+            }
+        }
+        by_name.extend(by_host);
+        Ok(by_name)
+    }
+
+    fn parse_with(text: &str, clusters: &[PathBuf]) -> Result<Endpoint, Refusal> {
+        match parse_address(text) {
+            Some(Target::Unix(path)) if path.is_file() => from_file(&path),
+            Some(target) => Ok(Endpoint { targets: vec![target] }),
+            None => from_name(text, clusters),
+        }
+    }
+
+    /// This one's services, and then the other's.
+    #[must_use]
+    pub fn or(mut self, other: Endpoint) -> Endpoint {
+        self.targets.extend(other.targets);
+        self
+    }
+
+    pub(crate) fn targets(&self) -> &[Target] {
+        &self.targets
+    }
+}
+
+impl fmt::Display for Endpoint {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for (i, target) in self.targets.iter().enumerate() {
+            let separator = if i == 0 { "" } else { ", " };
+            write!(f, "{separator}{target}")?;
+        }
+        Ok(())
+    }
+}
+
+impl fmt::Display for Target {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Target::Unix(path) => write!(f, "{}", path.display()),
+            Target::Tcp(address) | Target::Remote(RemoteNode { address, .. }) => f.write_str(address),
+            Target::InProcess(_) => f.write_str("this service"),
+        }
+    }
+}
+
+/// Where `quorate dev` keeps its cluster unless told otherwise.
+fn default_dev_dir() -> Option<PathBuf> {
+    let absolute = |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
+    let state = absolute("XDG_STATE_HOME").or_else(|| absolute("HOME").map(|home| home.join(".local/state")))?;
+    Some(state.join("quorate/dev"))
+}
+
+/// All services of a `quorate dev`, those that listen first; `None` when the folder has none.
+fn dev_cluster(dir: &Path) -> Option<Endpoint> {
+    let sockets = (1..).map(|node| dir.join(format!("node{node}/quorate.sock"))).take_while(|socket| socket.exists());
+    let (listening, stopped): (Vec<_>, Vec<_>) = sockets.partition(|socket| UnixStream::connect(socket).is_ok());
+    listening.into_iter().chain(stopped).map(Endpoint::unix).reduce(Endpoint::or)
+}
+
+/// `None` for what can only be a name.
+pub(crate) fn parse_address(text: &str) -> Option<Target> {
+    if text.contains('/') {
+        return Some(Target::Unix(PathBuf::from(text)));
+    }
+    let (host, port) = text.rsplit_once(':')?;
+    let valid = !host.is_empty() && port.parse::<u16>().is_ok_and(|port| port != 0);
+    valid.then(|| Target::Tcp(text.to_owned()))
+}
+
+/// The cluster that runs this program, if that is its name.
+fn own_cluster(name: &str) -> Option<Endpoint> {
+    let is_own = std::env::var(CLUSTER_VARIABLE).is_ok_and(|own| own == name);
+    std::env::var_os(SOCKET_VARIABLE).filter(|socket| is_own && !socket.is_empty()).map(Endpoint::unix)
+}
+
+fn from_name(name: &str, clusters: &[PathBuf]) -> Result<Endpoint, Refusal> {
+    if name.is_empty() || name.starts_with('.') {
+        return Err(Refusal::new(
+            Win32Code::ERROR_INVALID_NAME,
+            format!("'{name}' is no socket path, host:port or cluster name"),
+        ));
+    }
+    let mut files = clusters.iter().map(|dir| dir.join(name));
+    if let Some(file) = files.clone().find(|file| file.is_file()) {
+        return from_file(&file);
+    }
+    own_cluster(name).ok_or_else(|| {
+        let file = files.next_back().unwrap_or_else(|| name.into());
+        Refusal::new(Win32Code::RPC_S_SERVER_UNAVAILABLE, format!("No cluster is known by the name '{name}'")).next(
+            format!(
+                "write what quorate access token printed there, or its addresses, one host:port a line, to {}",
+                file.display()
+            ),
+        )
+    })
+}
+
+fn from_file(file: &Path) -> Result<Endpoint, Refusal> {
+    let targets = cluster_file::read(file)?;
+    if targets.is_empty() {
+        let message = format!("{} names no service of a cluster", file.display());
+        return Err(Refusal::new(Win32Code::RPC_S_SERVER_UNAVAILABLE, message)
+            .next("write its addresses there, one host:port a line"));
+    }
+    Ok(Endpoint { targets })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parse_distinguishes_paths_from_addresses() {
+        for (text, expected) in [
+            ("/run/x.sock", Endpoint::unix("/run/x.sock")),
+            ("./x.sock", Endpoint::unix("./x.sock")),
+            ("host:3344", Endpoint::tcp("host:3344")),
+            ("[::1]:3344", Endpoint::tcp("[::1]:3344")),
+        ] {
+            assert_eq!(Endpoint::parse_with(text, &[]), Ok(expected));
+        }
+    }
+
+    #[test]
+    fn dev_directory_resolves_to_all_services() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let parsed = || Endpoint::parse(directory.path().to_str().expect("text")).map(|found| found.to_string());
+        let socket = |node: u32| directory.path().join(format!("node{node}/quorate.sock"));
+        assert_eq!(parsed(), Ok(directory.path().display().to_string()));
+        for node in 1..=2 {
+            std::fs::create_dir(directory.path().join(format!("node{node}"))).expect("made");
+        }
+        std::fs::write(socket(1), "a socket that was left behind").expect("written");
+        let _listens = std::os::unix::net::UnixListener::bind(socket(2)).expect("bound");
+        assert_eq!(parsed(), Ok(format!("{}, {}", socket(2).display(), socket(1).display())));
+    }
+
+    #[test]
+    fn cluster_files_match_by_name_or_host() {
+        let directory = tempfile::tempdir().expect("a directory");
+        for (name, text) in [("lab", "alpha:3344"), ("shop", "[::1]:3344\n/run/x.sock"), ("bad", "alpha")] {
+            std::fs::write(directory.path().join(name), text).expect("written");
+        }
+        let dirs = ["/nonexistent".into(), directory.path().to_owned()];
+        let found = |name: &'static str, host: &'static str| {
+            let found = Endpoint::search_cluster_files(&dirs, |of| of == name, |of| of == host);
+            found.map(|found| found.iter().map(Endpoint::to_string).collect::<Vec<_>>()).map_err(|refusal| refusal.code)
+        };
+        assert_eq!(found("shop", "alpha"), Ok(vec!["[::1]:3344, /run/x.sock".to_owned(), "alpha:3344".to_owned()]));
+        assert_eq!(found("", "::1"), Ok(vec!["[::1]:3344, /run/x.sock".to_owned()]));
+        assert_eq!(found("none", "none"), Ok(Vec::new()));
+        assert_eq!(found("bad", ""), Err(Win32Code::ERROR_INVALID_DATA));
+    }
+
+    #[test]
+    fn name_resolves_to_cluster_file() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let file = "# the lab\nalpha:3344\n\n/run/x.sock # local\nbeta:3344";
+        std::fs::write(directory.path().join("lab"), file).expect("written");
+        std::fs::write(directory.path().join("bad"), "alpha").expect("written");
+        std::fs::write(directory.path().join("none"), "# nothing").expect("written");
+        let parse = |name| Endpoint::parse_with(name, &["/nonexistent".into(), directory.path().to_owned()]);
+        let lab = parse("lab").expect("known");
+        assert_eq!(lab.to_string(), "alpha:3344, /run/x.sock, beta:3344");
+        let code = |name| parse(name).expect_err("refused").code;
+        assert_eq!(code("bad"), Win32Code::ERROR_INVALID_DATA);
+        assert_eq!(code("none"), Win32Code::RPC_S_SERVER_UNAVAILABLE);
+        assert_eq!(code("unknown"), Win32Code::RPC_S_SERVER_UNAVAILABLE);
+        assert_eq!(code("host:0"), Win32Code::RPC_S_SERVER_UNAVAILABLE);
+        assert_eq!(code(".."), Win32Code::ERROR_INVALID_NAME);
+        assert_eq!(code(""), Win32Code::ERROR_INVALID_NAME);
+    }
+}

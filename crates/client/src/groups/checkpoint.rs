@@ -1,0 +1,193 @@
+//! What a resource needs wherever it runs: files, which its nodes hand on to each other, and keys of the database, which every node has.
+
+use crate::Client;
+use crate::database::registry::Key;
+use api::keys::{
+    FILE_CHECKPOINTS, FILE_CONTENT, FILE_GROUP, FILE_MODE, FILE_OWNER, FILE_PROBLEM, REGISTRY_CHECKPOINTS, RESOURCES,
+};
+use model::hive::{KEY_NAME_UNITS, join};
+use model::{Refusal, Value, Version, Win32Code, fold, shell_word};
+
+/// One file or key.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Checkpoint {
+    /// Of a file it begins with a slash.
+    pub path: String,
+    /// `None` of a key, and of a file that was never saved.
+    pub saved: Option<SavedFile>,
+    /// Why what is there now is not saved; empty otherwise.
+    pub problem: String,
+}
+
+/// A file as it was saved last.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct SavedFile {
+    pub bytes: u64,
+    /// The permission bits.
+    pub mode: u32,
+    pub owner: String,
+    pub group: String,
+    /// RFC 3339, UTC.
+    pub at: String,
+}
+
+impl Checkpoint {
+    pub fn is_file(&self) -> bool {
+        is_file(&self.path)
+    }
+
+    /// Paths are names in the cluster database, which differ by more than the case of letters.
+    fn has_path(&self, path: &str) -> bool {
+        fold::equals(&self.path, path)
+    }
+}
+
+impl Client {
+    /// Files first, each kind in the order of paths.
+    pub async fn checkpoints(&self, resource: &str) -> Result<Vec<Checkpoint>, Refusal> {
+        let key = self.resource_key(resource).await?;
+        let files = self.key_tree_if_any(&join(&key, FILE_CHECKPOINTS)).await?;
+        let keys = self.key_tree_if_any(&join(&key, REGISTRY_CHECKPOINTS)).await?;
+        // The first is the list itself.
+        let files = files.iter().skip(1).map(file_checkpoint);
+        let keys = keys.iter().take(1).flat_map(|list| &list.values);
+        let keys = keys.map(|(path, _)| Checkpoint { path: path.clone(), saved: None, problem: String::new() });
+        Ok(files.chain(keys).collect())
+    }
+
+    /// A path that begins with a slash is a file, which is saved while the resource is online; any other is a key. All are added or none: refused
+    /// with ERROR_ALREADY_EXISTS when the resource has one, and with ERROR_FILE_NOT_FOUND when there is no such key.
+    pub async fn add_checkpoints(&self, resource: &str, paths: &[String]) -> Result<(), Refusal> {
+        let existing = self.checkpoints(resource).await?;
+        let refused = |code, message| Refusal::new(code, message).next(list_command(resource));
+        for (index, path) in paths.iter().enumerate() {
+            if contains_path(&existing, path) {
+                return Err(refused(Win32Code::ERROR_ALREADY_EXISTS, format!("{path} moves with {resource} already")));
+            }
+            if paths[..index].iter().any(|before| fold::equals(before, path)) {
+                return Err(refused(Win32Code::ERROR_ALREADY_EXISTS, format!("{path} is given twice")));
+            }
+            if let Some(why) = path_error(path) {
+                let message = format!("{path:?} cannot be a checkpoint: {why}");
+                return Err(refused(Win32Code::ERROR_INVALID_PARAMETER, message));
+            }
+            if !is_file(path) {
+                self.key(path).await?;
+            }
+        }
+        let level = self.cluster().await?.functional_level;
+        if paths.iter().any(|path| is_file(path)) && level < Version::SECOND.level.into() {
+            let message = "Files move with a resource from functional level 2 on";
+            return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate cluster upgrade --check"));
+        }
+        let key = self.resource_key(resource).await?;
+        for path in paths {
+            if is_file(path) {
+                self.create_key(&join(&join(&key, FILE_CHECKPOINTS), path)).await?;
+            } else {
+                let list = join(&key, REGISTRY_CHECKPOINTS);
+                self.create_key(&list).await?;
+                self.set_value(&list, path, Value::Dword(0)).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The files and keys themselves stay where they are. All are removed or none: refused with ERROR_FILE_NOT_FOUND when one is no checkpoint of
+    /// the resource.
+    pub async fn remove_checkpoints(&self, resource: &str, paths: &[String]) -> Result<(), Refusal> {
+        let existing = self.checkpoints(resource).await?;
+        if let Some(path) = paths.iter().find(|path| !contains_path(&existing, path)) {
+            let message = format!("{path} does not move with {resource}");
+            return Err(Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, message).next(list_command(resource)));
+        }
+        let key = self.resource_key(resource).await?;
+        for Checkpoint { path, .. } in
+            existing.iter().filter(|existing| paths.iter().any(|path| existing.has_path(path)))
+        {
+            match is_file(path) {
+                true => self.delete_key(&join(&join(&key, FILE_CHECKPOINTS), path), true).await?,
+                false => self.delete_existing_value(&join(&key, REGISTRY_CHECKPOINTS), path).await?,
+            }
+        }
+        Ok(())
+    }
+
+    async fn resource_key(&self, resource: &str) -> Result<String, Refusal> {
+        Ok(join(RESOURCES, &self.resource(resource).await?.id))
+    }
+
+    async fn key_tree_if_any(&self, path: &str) -> Result<Vec<Key>, Refusal> {
+        match self.key_tree(path, 1).await {
+            Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => Ok(Vec::new()),
+            result => result,
+        }
+    }
+}
+
+fn is_file(path: &str) -> bool {
+    path.starts_with('/')
+}
+
+fn contains_path(existing: &[Checkpoint], path: &str) -> bool {
+    existing.iter().any(|existing| existing.has_path(path))
+}
+
+fn list_command(resource: &str) -> String {
+    format!("quorate resource checkpoint {} --list", shell_word(resource))
+}
+
+/// The path of a file is the name of a key.
+fn path_error(path: &str) -> Option<String> {
+    let is_plain = |part: &str| !matches!(part, "" | "." | "..");
+    match path {
+        "" => Some("it is empty".into()),
+        _ if !is_file(path) => None,
+        _ if !path[1..].split('/').all(is_plain) => {
+            Some("it has to be the whole path of a file, and . and .. cannot be in it".into())
+        }
+        _ if path.contains('\\') || path.contains(char::is_control) => {
+            Some("it has a backslash or a control character".into())
+        }
+        _ if path.encode_utf16().count() > KEY_NAME_UNITS => {
+            Some(format!("it has more than {KEY_NAME_UNITS} characters"))
+        }
+        _ => None,
+    }
+}
+
+fn file_checkpoint(key: &Key) -> Checkpoint {
+    let value = |name: &str| key.values.iter().find(|(existing, _)| existing == name).map(|(_, value)| value);
+    let text = |name: &str| match value(name) {
+        Some(Value::Sz(text)) => text.clone(),
+        _ => String::new(),
+    };
+    let saved = match value(FILE_CONTENT) {
+        Some(Value::Binary(content)) => Some(SavedFile {
+            bytes: content.len() as u64,
+            mode: if let Some(Value::Dword(mode)) = value(FILE_MODE) { *mode } else { 0 },
+            owner: text(FILE_OWNER),
+            group: text(FILE_GROUP),
+            at: key.last_write.clone(),
+        }),
+        _ => None,
+    };
+    let path = key.path.rsplit('\\').next().unwrap_or_default().to_owned();
+    Checkpoint { path, saved, problem: text(FILE_PROBLEM) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn file_path_must_be_absolute_and_normalized() {
+        for good in ["/etc/web.conf", "/srv/Größe 2/x", r"Software\Web"] {
+            assert_eq!(path_error(good), None, "{good}");
+        }
+        let long = format!("/{}", "x".repeat(KEY_NAME_UNITS));
+        for bad in ["", "/", "/etc/", "/etc/../x", "/etc//x", "/a\\b", long.as_str()] {
+            assert!(path_error(bad).is_some(), "{bad}");
+        }
+    }
+}

@@ -1,0 +1,78 @@
+//! Resources that stand for something that the services do themselves: witnesses and power agents. Each is made as a whole, or not at all.
+
+use crate::{Client, Object, PropertyChange, PropertyScope};
+use api::sealed;
+use model::flags::OfflineResourceFlags;
+use model::{Refusal, ResourceState, Value, Win32Code};
+use std::time::Duration;
+
+pub(crate) struct CoreResourceSpec {
+    pub(crate) type_name: &'static str,
+    /// Of the resource; it gets a number where there is one already.
+    pub(crate) name: String,
+    /// Private ones; an empty text is the default.
+    pub(crate) properties: Vec<(&'static str, String)>,
+    /// Private ones that the cluster encrypts before they are stored.
+    pub(crate) secrets: Vec<(&'static str, String)>,
+}
+
+impl Client {
+    /// Makes the resource in the cluster's own group, and brings it online. Answers its id. Refused with ERROR_RESOURCE_FAILED for what it does
+    /// not take.
+    pub(crate) async fn create_core_resource(
+        &self,
+        spec: CoreResourceSpec,
+        timeout: Duration,
+    ) -> Result<String, Refusal> {
+        let resources = self.resources().await?;
+        let is_free = |name: &String| !resources.iter().any(|resource| resource.name.eq_ignore_ascii_case(name));
+        let numbered = (2u32..).map(|number| format!("{} {number}", spec.name));
+        let name = std::iter::once(spec.name.clone()).chain(numbered).find(is_free).expect("numbers do not end");
+        let id = self.create_resource("Cluster Group", &name, spec.type_name, false).await?.to_string();
+        match self.configure_core_resource(&id, spec, timeout).await {
+            Ok(()) => Ok(id),
+            Err(refusal) => {
+                self.remove_core_resource(&id, timeout).await;
+                Err(refusal)
+            }
+        }
+    }
+
+    async fn configure_core_resource(
+        &self,
+        id: &str,
+        spec: CoreResourceSpec,
+        timeout: Duration,
+    ) -> Result<(), Refusal> {
+        let mut properties = spec.properties;
+        for (name, secret) in spec.secrets {
+            let container = self.crypt_container(id, sealed::CONTAINER, "Quorate", 1, true).await?;
+            properties.push((name, sealed::to_text(&self.encrypt(&container, secret.as_bytes()).await?)));
+        }
+        let change = |(name, text): (&str, String)| {
+            let value = (!text.is_empty()).then_some(Value::Sz(text));
+            PropertyChange { name: name.into(), value }
+        };
+        let changes = properties.into_iter().map(change).collect();
+        self.set_properties(Object::Resource(id), PropertyScope::Private, changes).await?;
+        self.online_resource(id).await?;
+        let is_settled = |state: ResourceState| matches!(state, ResourceState::Online | ResourceState::Failed);
+        let resource = self.wait_for_resource(id, |resource| is_settled(resource.state()), timeout).await?;
+        match resource.state() {
+            ResourceState::Failed => {
+                let why = resource.status_text.trim_end_matches('.').to_owned();
+                Err(Refusal::new(Win32Code::ERROR_RESOURCE_FAILED, why))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// What is left of it does no harm.
+    pub(crate) async fn remove_core_resource(&self, resource: &str, timeout: Duration) {
+        drop(self.offline_resource_with(resource, OfflineResourceFlags::default()).await);
+        let is_settled = |state: ResourceState| matches!(state, ResourceState::Offline | ResourceState::Failed);
+        if self.wait_for_resource(resource, |resource| is_settled(resource.state()), timeout).await.is_ok() {
+            drop(self.delete_resource(resource).await);
+        }
+    }
+}

@@ -1,0 +1,8 @@
+//! Groups and their resources, and the objects that relate groups to each other: group sets and affinity rules.
+
+pub(crate) mod affinity;
+pub(crate) mod checkpoint;
+pub(crate) mod core_resource;
+pub(crate) mod group;
+pub(crate) mod group_set;
+pub(crate) mod resource;

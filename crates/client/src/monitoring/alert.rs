@@ -1,0 +1,184 @@
+//! Alerts: who is told of which events. They are keys of the database ([`api::alert`]); the service that leads tells.
+
+use crate::database::registry::Key;
+use crate::query::unexpected;
+use crate::request::new_guid;
+use crate::{Client, EventsQuery};
+use api::alert::{ALERTS, Alert, Delivery, LOG, TEST, TOLD, Way, deliveries_path, fault_id, host_of, path};
+use api::{keys, sealed};
+use model::name::check_key_name;
+use model::{Refusal, Value, Version, Win32Code, fold, shell_word};
+use proto::command::types::BatchStep;
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+impl Client {
+    /// In the order of their names. Refused with ERROR_INVALID_DATA when one in the database cannot be read.
+    pub async fn alerts(&self) -> Result<Vec<Alert>, Refusal> {
+        let keys = match self.key_tree(ALERTS, 1).await {
+            Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => return Ok(Vec::new()),
+            keys => keys?,
+        };
+        keys.iter()
+            .filter_map(|key| Some((key.path.rsplit_once('\\')?.1, key)))
+            .map(|(name, key)| parse_alert(name, key))
+            .collect()
+    }
+
+    /// Refused with ERROR_FILE_NOT_FOUND when there is none.
+    pub async fn alert(&self, name: &str) -> Result<Alert, Refusal> {
+        let alerts = self.alerts().await?;
+        let names: Vec<String> = alerts.iter().map(|alert| alert.name.clone()).collect();
+        let found = alerts.into_iter().find(|alert| fold::equals(&alert.name, name));
+        found.ok_or_else(|| no_such_alert(name, &names))
+    }
+
+    /// Tells of what happens from now on. URL and secret of a webhook are encrypted before they are stored, and so only over the socket of a service
+    /// or with a token.
+    ///
+    /// Refused with ERROR_ALREADY_EXISTS when there is one of that name, with ERROR_INVALID_PARAMETER when it cannot be delivered so, and with
+    /// ERROR_CLUSTER_UPGRADE_INCOMPLETE at functional level 1, where a node with an older program may lead.
+    pub async fn create_alert(&self, alert: Alert) -> Result<(), Refusal> {
+        check_key_name("alert", &alert.name)?;
+        self.check_level_for_alerts().await?;
+        let alert = self.seal_secrets(alert).await?;
+        let newest = self.events(&EventsQuery { limit: 1, ..EventsQuery::default() }).await?;
+        let last_event = Value::Qword(newest.last().map_or(0, |event| event.sequence));
+        let mut steps = vec![
+            BatchStep::KeyNotExists { path: path(&alert.name) },
+            // Of an earlier one of that name nothing is left.
+            BatchStep::DeleteKey { path: deliveries_path(&alert.name) },
+            BatchStep::CreateKey { path: deliveries_path(&alert.name) },
+            BatchStep::SetValue { name: TOLD.into(), value: last_event },
+            BatchStep::CreateKey { path: path(&alert.name) },
+        ];
+        steps.extend(alert.steps());
+        self.batch("", steps).await.map_err(|refusal| match refusal.code {
+            Win32Code::ERROR_CLUSTER_DATABASE_UPDATE_CONDITION_FAILED => {
+                let message = format!("There is an alert \"{}\" already", model::name::shorten(&alert.name));
+                let next = format!("quorate alert show {}", shell_word(&alert.name));
+                Refusal::new(Win32Code::ERROR_ALREADY_EXISTS, message).next(next)
+            }
+            _ => refusal,
+        })
+    }
+
+    /// Replaces the alert of that name.
+    pub async fn change_alert(&self, alert: Alert) -> Result<(), Refusal> {
+        let alert = self.seal_secrets(alert).await?;
+        let path = path(&alert.name);
+        let mut steps = vec![BatchStep::KeyExists { path: path.clone() }, BatchStep::CreateKey { path }];
+        steps.extend(alert.steps());
+        self.batch("", steps).await.map_err(|refusal| match refusal.code {
+            Win32Code::ERROR_CLUSTER_DATABASE_UPDATE_CONDITION_FAILED => no_such_alert(&alert.name, &[]),
+            _ => refusal,
+        })
+    }
+
+    /// With the memory of what it told, and the fault that says that it could not.
+    pub async fn delete_alert(&self, name: &str) -> Result<(), Refusal> {
+        check_key_name("alert", name)?;
+        match self.delete_key(&path(name), true).await {
+            Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => return Err(no_such_alert(name, &[])),
+            done => done?,
+        }
+        // There may be neither.
+        drop(self.delete_key(&deliveries_path(name), true).await);
+        drop(self.remove_health_fault(&fault_id(name)).await);
+        Ok(())
+    }
+
+    /// What became of it so far, oldest first.
+    pub async fn alert_log(&self, name: &str) -> Result<Vec<Delivery>, Refusal> {
+        match self.key(&deliveries_path(name)).await {
+            Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => Ok(Vec::new()),
+            key => Ok(delivery_log(&key?)),
+        }
+    }
+
+    /// Has the service that leads tell of a test, once, also when the alert is switched off. What is answered is what became of it.
+    ///
+    /// Refused with ERROR_TIMEOUT when no node has tried it in time.
+    pub async fn test_alert(&self, name: &str, timeout: Duration) -> Result<Delivery, Refusal> {
+        let name = self.alert(name).await?.name;
+        self.check_level_for_alerts().await?;
+        let (path, id) = (deliveries_path(&name), Value::Sz(new_guid().to_string()));
+        let request_test = BatchStep::SetValue { name: TEST.into(), value: id.clone() };
+        self.batch("", vec![BatchStep::CreateKey { path: path.clone() }, request_test]).await?;
+        let deadline = Instant::now() + timeout;
+        loop {
+            let key = self.key(&path).await?;
+            if value(&key, TEST) != Some(id.clone()) {
+                let tested = delivery_log(&key).into_iter().rfind(|delivery| delivery.event == 0);
+                return tested.ok_or_else(unexpected);
+            }
+            if Instant::now() >= deadline {
+                drop(self.delete_value(&path, TEST).await);
+                let message = format!("No service has tried the alert within {} s", timeout.as_secs_f64());
+                return Err(Refusal::new(Win32Code::ERROR_TIMEOUT, message).next("quorate status"));
+            }
+            sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    async fn check_level_for_alerts(&self) -> Result<(), Refusal> {
+        if self.cluster().await?.functional_level >= Version::SECOND.level.into() {
+            return Ok(());
+        }
+        let message = "Alerts need functional level 2: before that a node may lead whose program does not know them";
+        Err(Refusal::new(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message).next("quorate cluster upgrade"))
+    }
+
+    async fn seal_secrets(&self, mut alert: Alert) -> Result<Alert, Refusal> {
+        alert.way.check().map_err(|why| invalid_delivery(&why))?;
+        if let Way::Webhook { url, host, secret, .. } = &mut alert.way {
+            if sealed::from_text(url).is_none() {
+                *host = host_of(url).map_err(|why| invalid_delivery(&why))?;
+                *url = self.seal(url).await?;
+            }
+            if !secret.is_empty() && sealed::from_text(secret).is_none() {
+                *secret = self.seal(secret).await?;
+            }
+        }
+        Ok(alert)
+    }
+
+    /// For the services alone. Alerts have no resource of their own; the one that every cluster has lends its container.
+    async fn seal(&self, text: &str) -> Result<String, Refusal> {
+        let Value::Sz(resource) = self.value("", keys::CLUSTER_NAME_RESOURCE).await? else { return Err(unexpected()) };
+        let container = self.crypt_container(&resource, sealed::CONTAINER, "Quorate", 1, true).await?;
+        Ok(sealed::to_text(&self.encrypt(&container, text.as_bytes()).await?))
+    }
+}
+
+fn parse_alert(name: &str, key: &Key) -> Result<Alert, Refusal> {
+    Alert::read(name, |wanted| value(key, wanted)).map_err(|why| {
+        let message = format!("The alert \"{}\" in the database cannot be read: {why}", model::name::shorten(name));
+        let next = format!("quorate alert delete {}", shell_word(name));
+        Refusal::new(Win32Code::ERROR_INVALID_DATA, message).next(next)
+    })
+}
+
+fn value(key: &Key, wanted: &str) -> Option<Value> {
+    key.values.iter().find(|(name, _)| fold::equals(name, wanted)).map(|(_, value)| value.clone())
+}
+
+fn delivery_log(key: &Key) -> Vec<Delivery> {
+    match value(key, LOG) {
+        Some(Value::MultiSz(lines)) => lines.iter().filter_map(|line| Delivery::from_line(line)).collect(),
+        _ => Vec::new(),
+    }
+}
+
+fn invalid_delivery(why: &str) -> Refusal {
+    Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, why).next("quorate alert create --help")
+}
+
+fn no_such_alert(name: &str, known: &[String]) -> Refusal {
+    let near = model::near_name(name, known.iter().map(String::as_str));
+    let suggestion = near.map_or(String::new(), |near| format!("; did you mean \"{near}\"?"));
+    let message = format!("There is no alert \"{}\"{suggestion}", model::name::shorten(name));
+    Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, message).next("quorate alert list")
+}

@@ -1,0 +1,6 @@
+//! Observing a cluster: notification and event streams, waiting for a state, alerts and health faults.
+
+pub(crate) mod alert;
+pub(crate) mod health;
+pub(crate) mod wait;
+pub(crate) mod watch;

@@ -1,0 +1,7 @@
+//! Node administration: membership, joining, drain, hand-over, power fencing and fault domains.
+
+pub(crate) mod fault_domain;
+pub(crate) mod hand_over;
+pub(crate) mod joining;
+pub(crate) mod node;
+pub(crate) mod power_fencing;

@@ -1,0 +1,56 @@
+//! Programs that switch the machines of silent nodes off.
+
+use crate::groups::core_resource::CoreResourceSpec;
+use crate::{Client, Value};
+use model::{Refusal, fold};
+use std::time::Duration;
+
+const TYPE: &str = "Power Agent";
+
+impl Client {
+    /// From now on this program switches the machine of the node off when the others have to be sure that it is. `options` are
+    /// those that the program reads, `NAME=VALUE` each; they are stored encrypted. One that the node had is replaced.
+    pub async fn set_power_agent(
+        &self,
+        node: &str,
+        agent: &str,
+        options: &[String],
+        timeout: Duration,
+    ) -> Result<(), Refusal> {
+        let node = self.node(node).await?.name;
+        let old = self.power_agents_of(&node).await?;
+        let spec = CoreResourceSpec {
+            type_name: TYPE,
+            name: format!("Power of {node}"),
+            properties: vec![("Agent", agent.to_owned()), ("Node", node)],
+            secrets: vec![("Options", options.join("\n"))],
+        };
+        self.create_core_resource(spec, timeout).await?;
+        for resource in old {
+            self.remove_core_resource(&resource, timeout).await;
+        }
+        Ok(())
+    }
+
+    /// Whether there was one.
+    pub async fn remove_power_agent(&self, node: &str, timeout: Duration) -> Result<bool, Refusal> {
+        let node = self.node(node).await?.name;
+        let old = self.power_agents_of(&node).await?;
+        for resource in &old {
+            self.remove_core_resource(resource, timeout).await;
+        }
+        Ok(!old.is_empty())
+    }
+
+    /// Ids of the resources.
+    async fn power_agents_of(&self, node: &str) -> Result<Vec<String>, Refusal> {
+        let mut found = Vec::new();
+        for resource in self.resources().await?.into_iter().filter(|resource| resource.type_name == TYPE) {
+            let value = self.value(&format!("Resources\\{}\\Parameters", resource.id), "Node").await;
+            if matches!(value, Ok(Value::Sz(name)) if fold::equals(&name, node)) {
+                found.push(resource.id);
+            }
+        }
+        Ok(found)
+    }
+}

@@ -1,0 +1,205 @@
+//! Disks that the nodes share.
+
+use crate::storage::shared_volume::move_to_group;
+use crate::{Client, Object, PropertyChange, PropertyScope, ResourceView};
+use model::{Refusal, ResourceState, Value, Win32Code, group_type};
+use proto::client::{Disk, DisksReply, DisksRequest};
+use proto::command::Command;
+use proto::command::types::{ResourceCommand, Transaction};
+
+pub(crate) const DISK: &str = "Physical Disk";
+/// As WSFC calls them.
+const NAME_PREFIX: &str = "Cluster Disk";
+
+/// A disk that is to become a resource.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct NewDisk {
+    /// As the nodes know it.
+    pub id: String,
+    /// Name or id; `None` for Available Storage.
+    pub group: Option<String>,
+    /// `None` for the next `Cluster Disk 1`.
+    pub name: Option<String>,
+    /// `/srv/data`, or `2=/srv/log` for partition 2.
+    pub mounts: Vec<String>,
+    /// It takes no reservations, and is wanted all the same.
+    pub without_reservations: bool,
+}
+
+/// What a disk of Available Storage is to become.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum DiskPurpose<'a> {
+    /// `name`: `None` for the next `Volume1`.
+    Volume { name: Option<&'a str> },
+    /// Of the cluster.
+    Witness,
+}
+
+impl NewDisk {
+    fn properties(&self) -> Vec<PropertyChange> {
+        let mut properties = vec![("DiskId", Value::Sz(self.id.clone()))];
+        if !self.mounts.is_empty() {
+            properties.push(("MountPoints", Value::MultiSz(self.mounts.clone())));
+        }
+        if self.without_reservations {
+            properties.push(("UseReservations", Value::Dword(0)));
+        }
+        properties.into_iter().map(|(name, value)| PropertyChange { name: name.into(), value: Some(value) }).collect()
+    }
+}
+
+impl Client {
+    /// The disks that the nodes see, and the nodes of which nothing is known. Answered without quorum.
+    pub async fn disks(&self) -> Result<DisksReply, Refusal> {
+        self.call(|mut rpc| async move { rpc.disks(DisksRequest {}).await }).await
+    }
+
+    /// Makes a resource of it, which is offline. Answers its id.
+    pub async fn add_disk(&self, disk: NewDisk) -> Result<String, Refusal> {
+        let changes = disk.properties();
+        let group = match disk.group {
+            Some(group) => group,
+            None => self.available_storage().await?,
+        };
+        let name = match disk.name {
+            Some(name) => name,
+            None => self.free_disk_name().await?,
+        };
+        let id = self.create_resource(&group, &name, DISK, false).await?.to_string();
+        if let Err(refusal) = self.set_properties(Object::Resource(&id), PropertyScope::Private, changes).await {
+            // What is refused leaves nothing behind. One that cannot be deleted is shown by `resource list`.
+            let _ = self.delete_resource(&id).await;
+            return Err(refusal);
+        }
+        Ok(id)
+    }
+
+    /// Gives a disk that is a resource already the group, name and folders that `new` names, all or none of them. It is offline then.
+    pub async fn assign_disk(&self, disk: &ResourceView, new: NewDisk) -> Result<(), Refusal> {
+        let (scope, changes) = (PropertyScope::Private, new.properties());
+        let set = ResourceCommand::SetProperties { resource: disk.id.clone(), scope, changes };
+        let rename = new.name.map(|name| ResourceCommand::Rename { resource: disk.id.clone(), name });
+        let mut steps: Vec<Command> = [set].into_iter().chain(rename).map(Command::Resource).collect();
+        if let Some(group) = new.group {
+            let group = self.group(&group).await?.id;
+            steps.extend((group != disk.group_id).then(|| move_to_group(disk, group)));
+        }
+        self.check_while_offline(&steps).await?;
+        self.take_disk_offline(disk).await?;
+        let assigned = self.execute_together(steps, None).await;
+        if assigned.is_err() && disk.state() == ResourceState::Online {
+            self.online_resource(&disk.id).await?;
+        }
+        assigned.map(drop).map_err(Refusal::without_step)
+    }
+
+    /// Refuses what would be refused also when the disk is offline, so that it is not taken offline in vain.
+    async fn check_while_offline(&self, steps: &[Command]) -> Result<(), Refusal> {
+        match self.check(&Command::Transaction(Transaction { steps: steps.to_vec(), seen: None })).await {
+            Err(refusal) if refusal.code != Win32Code::ERROR_RESOURCE_ONLINE => Err(refusal.without_step()),
+            _ => Ok(()),
+        }
+    }
+
+    /// Whether the disk can be used so, as far as that is known without touching it. It need not be a resource yet.
+    pub async fn check_disk(&self, seen: &DisksReply, disk: &Disk, purpose: DiskPurpose<'_>) -> Result<(), Refusal> {
+        let name = if disk.resource.is_empty() { &disk.id } else { &disk.resource };
+        match purpose {
+            DiskPurpose::Volume { name: volume } => self.check_can_be_shared(name, disk, volume).await,
+            DiskPurpose::Witness => self.check_can_be_witness(name, disk, seen).await,
+        }
+    }
+
+    /// The same for a resource.
+    pub async fn check_disk_of(&self, resource: &ResourceView, purpose: DiskPurpose<'_>) -> Result<(), Refusal> {
+        let seen = self.disks().await?;
+        let unseen = Disk { resource: resource.name.clone(), ..Disk::default() };
+        let disk = seen.disks.iter().find(|disk| disk.resource == resource.name).unwrap_or(&unseen);
+        self.check_disk(&seen, disk, purpose).await
+    }
+
+    /// The id of the group of disks that no role uses.
+    pub(crate) async fn available_storage(&self) -> Result<String, Refusal> {
+        self.group_of_type(group_type::AVAILABLE_STORAGE).await?.ok_or_else(|| {
+            let message = "This cluster has no group of the type AvailableStorage: name a group for the disk";
+            Refusal::new(Win32Code::ERROR_GROUP_NOT_FOUND, message).next("quorate disk add --help")
+        })
+    }
+
+    /// The id of the first one.
+    pub(crate) async fn group_of_type(&self, group_type: u32) -> Result<Option<String>, Refusal> {
+        let mut groups = self.groups().await?.into_iter();
+        Ok(groups.find(|group| group.group_type == group_type).map(|group| group.id))
+    }
+
+    async fn free_disk_name(&self) -> Result<String, Refusal> {
+        let resources = self.resources().await?;
+        let is_free = |name: &String| !resources.iter().any(|resource| resource.name.eq_ignore_ascii_case(name));
+        let mut numbered = (1_u32..).map(|number| format!("{NAME_PREFIX} {number}"));
+        Ok(numbered.find(is_free).expect("numbers do not end"))
+    }
+}
+
+/// Finds the disk that is meant: by its id, with or without its first word, by the link that udev has for it, or by the device that it is on every
+/// node which has one of that name.
+pub fn find_disk<'a>(disks: &'a [Disk], text: &str) -> Result<&'a Disk, Refusal> {
+    let text = text.trim();
+    let name = text.rsplit('/').next().unwrap_or(text);
+    let matches_id = |disk: &&Disk| {
+        let number = disk.id.split_once('.').map_or("", |(_, number)| number);
+        let links = [disk.id.clone(), number.to_owned(), format!("wwn-0x{number}"), format!("nvme-{}", disk.id)];
+        !number.is_empty() && links.iter().any(|link| link.eq_ignore_ascii_case(name))
+    };
+    if let Some(disk) = disks.iter().find(matches_id) {
+        return Ok(disk);
+    }
+    let matching: Vec<&Disk> = disks.iter().filter(|disk| disk.paths.iter().any(|path| path.device == name)).collect();
+    let (code, message) = match matching.as_slice() {
+        [disk] => return Ok(disk),
+        [] => (Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED, format!("No node sees a disk {text}")),
+        _ => (
+            Win32Code::ERROR_INVALID_PARAMETER,
+            format!("{text} is not the same disk on every node: name it by its id"),
+        ),
+    };
+    Err(Refusal::new(code, message).next("quorate disk list"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proto::client::DiskPath;
+
+    #[test]
+    fn find_disk_accepts_id_link_or_device() {
+        let disk = |id: &str, paths: &[(&str, &str)]| {
+            let path = |(node, device): &(&str, &str)| DiskPath {
+                node: (*node).into(),
+                device: (*device).into(),
+                ..DiskPath::default()
+            };
+            Disk { id: id.into(), paths: paths.iter().map(path).collect(), ..Disk::default() }
+        };
+        let disks = [
+            disk("naa.6001405A", &[("n1", "sdb"), ("n2", "sdc")]),
+            disk("eui.0025", &[("n1", "nvme0n1"), ("n2", "nvme0n1")]),
+            disk("naa.7", &[("n1", "sdc")]),
+            disk("", &[("n1", "vda")]),
+        ];
+        let find = |text| find_disk(&disks, text).map(|disk| disk.id.as_str());
+        for (text, id) in [
+            ("naa.6001405a", "naa.6001405A"),
+            ("6001405a", "naa.6001405A"),
+            ("/dev/disk/by-id/wwn-0x6001405a", "naa.6001405A"),
+            ("nvme-eui.0025", "eui.0025"),
+            ("/dev/nvme0n1", "eui.0025"),
+            ("sdb", "naa.6001405A"),
+        ] {
+            assert_eq!(find(text).as_deref(), Ok(id), "{text}");
+        }
+        let code = |text| find(text).expect_err("it is refused").code;
+        assert_eq!(code("/dev/sdc"), Win32Code::ERROR_INVALID_PARAMETER);
+        assert_eq!(code("naa.9"), Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED);
+        assert_eq!(code(""), Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED);
+    }
+}

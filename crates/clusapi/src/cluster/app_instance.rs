@@ -1,0 +1,166 @@
+//! Application instances: a GUID that a process has, and the newest version of it that the
+//! cluster knows. Versions are in the cluster database. What a process has is kept in the process: a file service on shared volumes, which would
+//! ask for it, is not there yet.
+
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::marshal;
+use crate::session::Cluster;
+use crate::session::access::Access;
+use crate::sys::*;
+use client::BatchStep;
+use model::{Guid, Refusal, Value, Win32Code};
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
+/// The key of all versions: a value for each instance, by its GUID. 16 bytes, high and low, big-endian.
+const VERSIONS_KEY: &str = "AppInstanceVersions";
+/// Opens are valid on the coordinator node only; there is no other flag.
+const COORDINATOR_ONLY: u32 = 1;
+/// GetCurrentProcess.
+const CURRENT_PROCESS: isize = -1;
+const STATUS_SUCCESS: NTSTATUS = 0;
+/// This process has said that it is an older one (unconfirmed).
+const STATUS_REVISION_MISMATCH: NTSTATUS = 0xC000_0059_u32.cast_signed();
+
+/// What this process has said about itself.
+#[derive(Default)]
+struct Registrations {
+    instance: Option<(Guid, bool)>,
+    csv_flags: u32,
+    versions: BTreeMap<Guid, u128>,
+}
+
+static REGISTRATIONS: Mutex<Registrations> =
+    Mutex::new(Registrations { instance: None, csv_flags: 0, versions: BTreeMap::new() });
+
+exported! {
+    /// The process has this instance from now on; another one than before is ERROR_OBJECT_ALREADY_EXISTS. The process is the caller's own
+    /// (GetCurrentProcess), else ERROR_INVALID_HANDLE.
+    fn RegisterAppInstance(
+        processhandle: HANDLE,
+        appinstanceid: *const GUID,
+        childreninheritappinstance: BOOL,
+    ) -> code u32 {
+        check_process(processhandle)?;
+        let instance = read_guid(appinstanceid)?;
+        let mut own = registrations();
+        match own.instance {
+            Some((other, _)) if other != instance => Err(Fail(Win32Code::ERROR_OBJECT_ALREADY_EXISTS)),
+            _ => {
+                own.instance = Some((instance, childreninheritappinstance != 0));
+                Ok(())
+            }
+        }
+    }
+
+    /// Lower versions are void from now on, and so is this one if it is lower than one that is known: ERROR_REVISION_MISMATCH.
+    fn RegisterAppInstanceVersion(
+        appinstanceid: *const GUID,
+        instanceversionhigh: u64,
+        instanceversionlow: u64,
+    ) -> code u32 {
+        let instance = read_guid(appinstanceid)?;
+        let version = u128::from(instanceversionhigh) << 64 | u128::from(instanceversionlow);
+        let cluster = Cluster::connect(None, Access::All)?;
+        let raised = cluster.query(async |client| raise_version(&client, &instance.to_string(), version).await)?;
+        if raised {
+            registrations().versions.insert(instance, version);
+            Ok(())
+        } else {
+            Err(Fail(Win32Code::ERROR_REVISION_MISMATCH))
+        }
+    }
+
+    /// The newest version, and whether it is what this process registered last. ERROR_FILE_NOT_FOUND when there is none.
+    fn QueryAppInstanceVersion(
+        appinstanceid: *const GUID,
+        instanceversionhigh: *mut u64,
+        instanceversionlow: *mut u64,
+        versionstatus: *mut NTSTATUS,
+    ) -> code u32 {
+        let instance = read_guid(appinstanceid)?;
+        if instanceversionhigh.is_null() || instanceversionlow.is_null() || versionstatus.is_null() {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        let cluster = Cluster::connect(None, Access::Read)?;
+        let known = cluster.query(async |client| stored_version(&client, &instance.to_string()).await)?;
+        let known = known.ok_or(Fail(Win32Code::ERROR_FILE_NOT_FOUND))?;
+        let current = registrations().versions.get(&instance).is_none_or(|mine| *mine == known);
+        marshal::put_required(instanceversionhigh, (known >> 64) as u64)?;
+        marshal::put_required(instanceversionlow, known as u64)?;
+        marshal::put_required(versionstatus, if current { STATUS_SUCCESS } else { STATUS_REVISION_MISMATCH })
+    }
+
+    /// The cluster forgets all versions.
+    fn ResetAllAppInstanceVersions() -> code u32 {
+        let cluster = Cluster::connect(None, Access::All)?;
+        cluster.query(async |client| match client.delete_key(VERSIONS_KEY, true).await {
+            Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => Ok(()),
+            deleted => deleted,
+        })
+    }
+
+    /// Flags of the process, as far as the mask says. A bit that is none is ERROR_INVALID_PARAMETER.
+    fn SetAppInstanceCsvFlags(processhandle: HANDLE, mask: u32, flags: u32) -> code u32 {
+        check_process(processhandle)?;
+        if (mask | flags) & !COORDINATOR_ONLY != 0 {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        let mut own = registrations();
+        own.csv_flags = own.csv_flags & !mask | flags & mask;
+        Ok(())
+    }
+}
+
+/// Each change of it is one assignment, so poison means nothing.
+fn registrations() -> std::sync::MutexGuard<'static, Registrations> {
+    REGISTRATIONS.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn check_process(process: HANDLE) -> Win32Result<()> {
+    if process.addr().cast_signed() == CURRENT_PROCESS { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_HANDLE)) }
+}
+
+unsafe fn read_guid(guid: *const GUID) -> Win32Result<Guid> {
+    if guid.is_null() {
+        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+    }
+    // SAFETY: the caller's promise.
+    let guid = unsafe { guid.read() };
+    let mut bytes = [0; 16];
+    bytes[..4].copy_from_slice(&guid.data1.to_be_bytes());
+    bytes[4..6].copy_from_slice(&guid.data2.to_be_bytes());
+    bytes[6..8].copy_from_slice(&guid.data3.to_be_bytes());
+    bytes[8..].copy_from_slice(&guid.data4);
+    Ok(Guid(bytes))
+}
+
+async fn stored_version(client: &client::Client, instance: &str) -> Result<Option<u128>, Refusal> {
+    match client.value(VERSIONS_KEY, instance).await {
+        Ok(Value::Binary(bytes)) => Ok(bytes.as_ref().try_into().ok().map(u128::from_be_bytes)),
+        Ok(_) => Ok(None),
+        Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => Ok(None),
+        Err(refusal) => Err(refusal),
+    }
+}
+
+/// Whether it is the newest now. What another one raises meanwhile is seen by the condition, and looked at again.
+async fn raise_version(client: &client::Client, instance: &str, version: u128) -> Result<bool, Refusal> {
+    let value = |version: u128| Value::Binary(version.to_be_bytes().to_vec().into());
+    loop {
+        let name = instance.to_owned();
+        let condition = match stored_version(client, instance).await? {
+            Some(known) if known > version => return Ok(false),
+            Some(known) if known == version => return Ok(true),
+            Some(known) => BatchStep::ValueEquals { name: name.clone(), value: value(known) },
+            None => BatchStep::ValueNotExists { name: name.clone() },
+        };
+        client.create_key(VERSIONS_KEY).await?;
+        let steps = vec![condition, BatchStep::SetValue { name, value: value(version) }];
+        match client.batch(VERSIONS_KEY, steps).await {
+            Ok(()) => return Ok(true),
+            Err(refusal) if refusal.code == Win32Code::ERROR_CLUSTER_DATABASE_UPDATE_CONDITION_FAILED => {}
+            Err(refusal) => return Err(refusal),
+        }
+    }
+}

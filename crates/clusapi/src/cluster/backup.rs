@@ -1,0 +1,53 @@
+//! Backup and restoration of the cluster database. WSFC answers ERROR_CALL_NOT_IMPLEMENTED since Server 2008; here they work
+//! (docs/divergences.md).
+
+use crate::boundary::Fail;
+use crate::ffi::{handle, marshal};
+use crate::session::Cluster;
+use crate::session::access::Access;
+use crate::sys::*;
+use model::Win32Code;
+use std::fs::File;
+use std::io::{Error, ErrorKind, Write};
+use std::path::Path;
+
+/// The name of the file in the folder that the caller gives.
+const BACKUP_FILE: &str = "clusdb.quorate";
+
+exported! {
+    /// Writes a snapshot of the configuration to a folder, and replaces an earlier one there.
+    fn BackupClusterDatabase(hcluster: HCLUSTER, lpszpathname: PCWSTR) -> code u32 {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let dir = marshal::read_str(lpszpathname)?;
+        let file = cluster.query(async |client| client.backup().await)?;
+        write_atomically(Path::new(&dir), &file).map_err(|error| from_io_error(&error))
+    }
+
+    /// Brings the objects and keys of the local cluster back to what the backup in a folder has. Where objects were made or deleted since,
+    /// only with force: the deleted ones are made again, offline. There is no quorum drive, and its letter is not looked at.
+    fn RestoreClusterDatabase(lpszpathname: PCWSTR, bforce: BOOL, _lpszquorumdriveletter: PCWSTR) -> code u32 {
+        let dir = marshal::read_str(lpszpathname)?;
+        let file = std::fs::read(Path::new(&dir).join(BACKUP_FILE)).map_err(|error| from_io_error(&error))?;
+        let cluster = Cluster::connect(None, Access::All)?;
+        cluster.change(async |client| client.restore(&file, bforce != 0).await).map(|_| ())
+    }
+}
+
+/// Under another name first, so that a backup that is interrupted leaves the earlier one.
+fn write_atomically(dir: &Path, bytes: &[u8]) -> Result<(), Error> {
+    let (path, new) = (dir.join(BACKUP_FILE), dir.join(format!("{BACKUP_FILE}.new")));
+    let mut file = File::create(&new)?;
+    file.write_all(bytes)?;
+    file.sync_all()?;
+    std::fs::rename(&new, &path)?;
+    File::open(dir)?.sync_all()
+}
+
+fn from_io_error(error: &Error) -> Fail {
+    Fail(match error.kind() {
+        ErrorKind::NotFound => Win32Code::ERROR_FILE_NOT_FOUND,
+        ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => Win32Code::ERROR_ACCESS_DENIED,
+        ErrorKind::NotADirectory | ErrorKind::InvalidInput => Win32Code::ERROR_INVALID_PARAMETER,
+        _ => Win32Code::ERROR_INTERNAL_ERROR,
+    })
+}

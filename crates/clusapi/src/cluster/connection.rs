@@ -1,0 +1,157 @@
+//! The cluster itself: opening, closing, name and version.
+
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::{handle, marshal};
+use crate::session::access::{Access, DesiredAccess};
+use crate::session::{Cluster, close};
+use crate::sys::*;
+use model::Win32Code;
+
+/// "NT12" and the functional level: what a service of this version is to one that knows WSFC.
+const VERSION_MAJOR: u16 = 10;
+const VENDOR: &str = "Quorate";
+
+exported! {
+    /// Connects to a cluster: a socket's path, `host:port`, the name of a cluster or of a node, with its domain or without it, or a node's
+    /// address; null is the local one, or that which `QUORATE_CLUSTER` names. A user who may not do everything, by the cluster's access list, is
+    /// refused with ERROR_ACCESS_DENIED, though [`OpenClusterEx`] may open it for reading. The service of a machine that is no node of a
+    /// cluster is ERROR_CLUSTER_NOT_INSTALLED.
+    fn OpenCluster(lpszclustername: PCWSTR) -> handle HCLUSTER {
+        open(lpszclustername, Access::FULL, std::ptr::null_mut())
+    }
+
+    /// [`OpenCluster`] with the access that is wanted.
+    fn OpenClusterEx(lpszclustername: PCWSTR, desiredaccess: u32, grantedaccess: *mut u32) -> handle HCLUSTER {
+        open(lpszclustername, desiredaccess, grantedaccess)
+    }
+
+    /// Handles of objects that were opened from it keep the connection.
+    fn CloseCluster(hcluster: HCLUSTER) -> boolean BOOL {
+        close::<Cluster>(hcluster)
+    }
+
+    /// The cluster's name, and the version of the service that answers.
+    fn GetClusterInformation(
+        hcluster: HCLUSTER,
+        lpszclustername: PWSTR,
+        lpcchclustername: *mut u32,
+        lpclusterinfo: *mut CLUSTERVERSIONINFO,
+    ) -> code u32 {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let wants_version = !lpclusterinfo.is_null();
+        if wants_version && (*lpclusterinfo).dwVersionInfoSize as usize != size_of::<CLUSTERVERSIONINFO>() {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        let view = cluster.query(async |client| { client.cluster().await })?;
+        if wants_version {
+            let status = cluster.query(async |client| { client.status().await })?;
+            lpclusterinfo.write(version_info(&status.version, view.functional_level));
+        }
+        marshal::write_str(&view.name, lpszclustername, lpcchclustername)
+    }
+
+    /// Renames the cluster. The success is ERROR_RESOURCE_PROPERTIES_STORED, as in WSFC.
+    fn SetClusterName | SetClusterNameEx(hcluster: HCLUSTER, lpsznewclustername: PCWSTR) -> code u32 {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let name = marshal::read_str(lpsznewclustername)?;
+        cluster.change(async |client| { client.rename_cluster(&name).await })?;
+        Ok(client::Reply::Stored)
+    }
+
+    /// Without a witness: no resource, no path, and the type CLUS_NODE_MAJORITY_QUORUM.
+    fn GetClusterQuorumResource(
+        hcluster: HCLUSTER,
+        lpszresourcename: PWSTR,
+        lpcchresourcename: *mut u32,
+        lpszdevicename: PWSTR,
+        lpcchdevicename: *mut u32,
+        lpdwmaxquorumlogsize: *mut u32,
+    ) -> code u32 {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let witness = cluster.query(async |client| client.cluster().await)?.witness;
+        marshal::put(lpdwmaxquorumlogsize, if witness.is_some() { CLUS_HYBRID_QUORUM } else { CLUS_NODE_MAJORITY_QUORUM });
+        let name = witness.map(|witness| witness.name).unwrap_or_default();
+        let name = marshal::write_str(&name, lpszresourcename, lpcchresourcename);
+        marshal::write_opt_str("", lpszdevicename, lpcchdevicename)?;
+        name
+    }
+
+    /// The id that the cluster keeps when it is renamed.
+    fn ResUtilGetClusterId(hcluster: HCLUSTER, id: *mut GUID) -> code u32 {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        if id.is_null() {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        let instance = cluster.query(async |client| client.cluster().await)?.instance;
+        marshal::put_required(id, parse_guid(&instance)?)
+    }
+
+    /// Removed from WSFC since Server 2008, with this answer: a network's metric is one of its properties.
+    fn SetClusterNetworkPriorityOrder(_hcluster: HCLUSTER, _networkcount: u32, _networklist: *const HNETWORK) -> code u32 {
+        Err::<(), _>(Fail(Win32Code::ERROR_CALL_NOT_IMPLEMENTED))
+    }
+
+    /// Removed from WSFC since Server 2008, with this answer: the service has no account with a password.
+    fn SetClusterServiceAccountPassword(
+        _lpszclustername: PCWSTR,
+        _lpsznewpassword: PCWSTR,
+        _dwflags: u32,
+        _lpreturnstatusbuffer: *mut CLUSTER_SET_PASSWORD_STATUS,
+        _lpcbreturnstatusbuffersize: *mut u32,
+    ) -> code u32 {
+        Err::<(), _>(Fail(Win32Code::ERROR_CALL_NOT_IMPLEMENTED))
+    }
+}
+
+unsafe fn open(name: PCWSTR, desired: u32, granted: *mut u32) -> Win32Result<isize> {
+    DesiredAccess::from_mask(desired)?;
+    // SAFETY: the caller's promise.
+    let name = unsafe { marshal::read_opt_str(name) }?;
+    let cluster = connect(name.as_deref())?;
+    let access = cluster.grant(desired)?;
+    // SAFETY: the caller's promise.
+    unsafe { marshal::put(granted, access.mask()) };
+    Ok(handle::insert(cluster.with_access(access)))
+}
+
+/// Connects to a cluster, `None` is the local one, with all that this user may do there.
+pub fn connect(name: Option<&str>) -> Win32Result<Cluster> {
+    let cluster = Cluster::connect(name, Access::Read)?;
+    let max_access = cluster.check_installed()?;
+    Ok(cluster.with_max_access(max_access).with_access(max_access))
+}
+
+/// A GUID as C has it.
+fn parse_guid(text: &str) -> Win32Result<GUID> {
+    let guid: model::Guid = text.parse().map_err(|_| Fail(Win32Code::ERROR_INVALID_DATA))?;
+    Ok(GUID::from_u128(u128::from_be_bytes(guid.0)))
+}
+
+/// The version of the service, `major.minor.patch`, and the cluster's functional level as the highest and lowest version.
+fn version_info(service: &str, functional_level: u32) -> CLUSTERVERSIONINFO {
+    let mut numbers = service.split(['.', '-']).map(|number| number.parse().unwrap_or(0));
+    let mut next = || numbers.next().unwrap_or(0);
+    let (major, minor, patch): (u16, u16, u16) = (next(), next(), next());
+    let level = functional_level << 16;
+    CLUSTERVERSIONINFO {
+        dwVersionInfoSize: size_of::<CLUSTERVERSIONINFO>() as u32,
+        MajorVersion: VERSION_MAJOR,
+        MinorVersion: 0,
+        BuildNumber: major * 1000 + minor * 100 + patch,
+        szVendorId: fixed_string(VENDOR),
+        szCSDVersion: fixed_string(service),
+        dwClusterHighestVersion: level,
+        dwClusterLowestVersion: level,
+        dwFlags: 0,
+        dwReserved: 0,
+    }
+}
+
+/// In an array that it does not fill.
+fn fixed_string(text: &str) -> [u16; 64] {
+    let mut units = [0; 64];
+    for (unit, source) in units.iter_mut().take(63).zip(text.encode_utf16()) {
+        *unit = source;
+    }
+    units
+}

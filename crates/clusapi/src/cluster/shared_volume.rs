@@ -1,0 +1,230 @@
+//! Shared volumes, and the paths on them. What is asked about other volumes of this machine is answered from its mount table.
+
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::{handle, marshal};
+use crate::session::access::Access;
+use crate::session::{Cluster, Resource};
+use crate::sys::*;
+use model::Win32Code;
+use std::fs::{File, canonicalize, metadata};
+use std::io::ErrorKind;
+use std::os::fd::AsRawFd;
+use std::os::unix::ffi::OsStringExt;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+exported! {
+    /// The disk has to be online in Available Storage. It is offline for a moment, and every node has it when this returns.
+    fn AddResourceToClusterSharedVolumes(hresource: HRESOURCE) -> code u32 {
+        let resource = handle::get::<Resource>(hresource)?;
+        resource.access.require_full()?;
+        let shared = resource.query(async |client, id| client.share_disk(&id, None).await.map(drop));
+        resource.cluster.mark_changed();
+        shared
+    }
+
+    /// Refused with ERROR_CLUSTER_SHARED_VOLUMES_IN_USE while a program has something open there.
+    fn RemoveResourceFromClusterSharedVolumes(hresource: HRESOURCE) -> code u32 {
+        let resource = handle::get::<Resource>(hresource)?;
+        resource.access.require_full()?;
+        let unshared = resource.query(async |client, id| client.unshare_disk(&id).await);
+        resource.cluster.mark_changed();
+        unshared
+    }
+
+    /// Programs that write to the volume wait while a snapshot is prepared and taken, a minute at most. ERROR_NON_CSV_PATH for a path elsewhere.
+    fn ClusterSharedVolumeSetSnapshotState(
+        _guidsnapshotset: GUID,
+        lpszvolumename: PCWSTR,
+        state: CLUSTER_SHARED_VOLUME_SNAPSHOT_STATE,
+    ) -> code u32 {
+        let path = read_path(lpszvolumename)?;
+        let known = ClusterSharedVolumeSnapshotStateUnknown..=ClusterSharedVolumePrepareForFreeze;
+        if !known.contains(&state) {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        let dir = shared_volume_of(&path).ok_or(Fail(Win32Code::ERROR_NON_CSV_PATH))?;
+        let freeze = [ClusterSharedVolumePrepareForHWSnapshot, ClusterSharedVolumePrepareForFreeze].contains(&state);
+        Cluster::connect(None, Access::All)?.change(async |client| {
+            let volume = client.volume(&dir.to_string_lossy()).await?;
+            client.set_volume_backup(&volume, freeze, 0).await
+        })
+    }
+
+    /// Also for a path on which nothing is.
+    fn ClusterIsPathOnSharedVolume(lpszpathname: PCWSTR) -> boolean BOOL {
+        Ok(shared_volume_of(&read_path(lpszpathname)?).is_some())
+    }
+
+    /// For a file that is there.
+    fn IsFileOnClusterSharedVolume(lpszpathname: PCWSTR, pbfileisonsharedvolume: *mut BOOL) -> code u32 {
+        let path = read_path(lpszpathname)?;
+        marshal::put_required(pbfileisonsharedvolume, 0)?;
+        let is_shared = shared_volume_of(&canonical_path(&path)?).is_some();
+        marshal::put_required(pbfileisonsharedvolume, is_shared.into())
+    }
+
+    /// The folder of the shared volume that a file is on, which is its name too. Nothing has to be prepared.
+    fn ClusterPrepareSharedVolumeForBackup(
+        lpszfilename: PCWSTR,
+        lpszvolumepathname: PWSTR,
+        lpcchvolumepathname: *mut u32,
+        lpszvolumename: PWSTR,
+        lpcchvolumename: *mut u32,
+    ) -> code u32 {
+        let path = read_path(lpszfilename)?;
+        let lengths = [lpcchvolumepathname, lpcchvolumename];
+        if lengths.iter().any(|length| length.is_null()) || lpszvolumepathname.is_null() || lpszvolumename.is_null() {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        let volume = shared_volume_of(&canonical_path(&path)?).ok_or(Fail(Win32Code::ERROR_NON_CSV_PATH))?;
+        let name = volume.to_str().ok_or(Fail(Win32Code::ERROR_INVALID_DATA))?;
+        marshal::write_strs([(name, lpszvolumepathname, lpcchvolumepathname), (name, lpszvolumename, lpcchvolumename)])
+    }
+
+    /// There is no state of a backup to clear. ERROR_NON_CSV_PATH for a path elsewhere.
+    fn ClusterClearBackupStateForSharedVolume(lpszvolumepathname: PCWSTR) -> code u32 {
+        let volume = shared_volume_of(&read_path(lpszvolumepathname)?);
+        volume.map(drop).ok_or(Fail(Win32Code::ERROR_NON_CSV_PATH))
+    }
+
+    /// The mount point of the file system that a file or folder is in. A buffer that is too small is ERROR_FILENAME_EXCED_RANGE.
+    fn ClusterGetVolumePathName(lpszfilename: PCWSTR, lpszvolumepathname: PWSTR, cchbufferlength: u32) -> boolean BOOL {
+        let path = canonical_path(&read_path(lpszfilename)?)?;
+        let point = mount_point(&path)?;
+        write_path(&point, lpszvolumepathname, cchbufferlength)
+    }
+
+    /// The path that the file system mounted there has by its UUID; of a shared volume its folder, which is the same on every node.
+    /// ERROR_INVALID_PARAMETER for what is no mount point, ERROR_NOT_SUPPORTED for a file system that has no UUID.
+    fn ClusterGetVolumeNameForVolumeMountPoint(
+        lpszvolumemountpoint: PCWSTR,
+        lpszvolumename: PWSTR,
+        cchbufferlength: u32,
+    ) -> boolean BOOL {
+        let path = canonical_path(&read_path(lpszvolumemountpoint)?)?;
+        if mount_point(&path)? != path {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        if let Some(volume) = shared_volume_of(&path) {
+            return write_path(&volume, lpszvolumename, cchbufferlength);
+        }
+        let uuid = uuid_of(&path).ok_or(Fail(Win32Code::ERROR_NOT_SUPPORTED))?;
+        write_path(&Path::new(BY_UUID).join(uuid), lpszvolumename, cchbufferlength)
+    }
+}
+
+/// Where udev keeps links to the devices, by the UUID of the file system on them.
+const BY_UUID: &str = "/dev/disk/by-uuid";
+
+/// Every node has the shared volumes there, each in a folder of its own.
+const SHARED_VOLUMES: &str = "/ClusterStorage";
+
+/// Its folder, when one is mounted there.
+pub fn shared_volume_of(path: &Path) -> Option<PathBuf> {
+    mount_point(path).ok().filter(|point| point.parent() == Some(Path::new(SHARED_VOLUMES)))
+}
+
+unsafe fn read_path(path: PCWSTR) -> Win32Result<PathBuf> {
+    // SAFETY: the caller's promise.
+    let path = unsafe { marshal::read_str(path) }?;
+    if path.is_empty() { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) } else { Ok(PathBuf::from(path)) }
+}
+
+/// Without links on the way.
+fn canonical_path(path: &Path) -> Win32Result<PathBuf> {
+    canonicalize(path).map_err(|error| {
+        Fail(match error.kind() {
+            ErrorKind::PermissionDenied => Win32Code::ERROR_ACCESS_DENIED,
+            _ => Win32Code::ERROR_FILE_NOT_FOUND,
+        })
+    })
+}
+
+unsafe fn write_path(path: &Path, buffer: PWSTR, capacity: u32) -> Win32Result<bool> {
+    if buffer.is_null() {
+        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+    }
+    let text = path.to_str().ok_or(Fail(Win32Code::ERROR_INVALID_DATA))?;
+    if text.encode_utf16().count() >= capacity as usize {
+        return Err(Fail(Win32Code::ERROR_FILENAME_EXCED_RANGE));
+    }
+    let mut length = capacity;
+    // SAFETY: the caller's promise; it fits.
+    unsafe { marshal::write_str(text, buffer, &raw mut length) }.map(|()| true)
+}
+
+/// The folder nearest above, or itself, on which something is mounted (proc_pid_mountinfo(5)).
+fn mount_point(path: &Path) -> Win32Result<PathBuf> {
+    let table = std::fs::read("/proc/self/mountinfo").map_err(|_| Fail(Win32Code::ERROR_FILE_NOT_FOUND))?;
+    let points = table.split(|byte| *byte == b'\n').filter_map(|line| line.split(|byte| *byte == b' ').nth(4));
+    let above = points.map(unescape).filter(|point| path.starts_with(point));
+    above.max_by_key(|point| point.components().count()).ok_or(Fail(Win32Code::ERROR_FILE_NOT_FOUND))
+}
+
+/// Blanks and the like stand there as `\040`.
+fn unescape(field: &[u8]) -> PathBuf {
+    let mut bytes = Vec::with_capacity(field.len());
+    let mut rest = field;
+    while let [first, tail @ ..] = rest {
+        let octal =
+            tail.get(..3).filter(|digits| *first == b'\\' && digits.iter().all(|digit| (b'0'..=b'7').contains(digit)));
+        match octal {
+            Some(digits) => {
+                bytes.push(digits.iter().fold(0_u8, |number, digit| number.wrapping_mul(8).wrapping_add(digit - b'0')));
+                rest = &tail[3..];
+            }
+            None => {
+                bytes.push(*first);
+                rest = tail;
+            }
+        }
+    }
+    PathBuf::from(std::ffi::OsString::from_vec(bytes))
+}
+
+/// By the kernel's own word, or else by the links of udev.
+fn uuid_of(mount_point: &Path) -> Option<String> {
+    uuid_from_kernel(mount_point).or_else(|| uuid_from_udev(mount_point))
+}
+
+/// Linux has it since 6.9 (linux/fs.h, FS_IOC_GETFSUUID); not every file system answers.
+fn uuid_from_kernel(mount_point: &Path) -> Option<String> {
+    #[repr(C)]
+    struct FsUuid {
+        length: u8,
+        bytes: [u8; 16],
+    }
+    const READ: u64 = 2 << 30;
+    const REQUEST: u64 = READ | (size_of::<FsUuid>() as u64) << 16 | 0x15 << 8;
+    let dir = File::open(mount_point).ok()?;
+    let mut uuid = FsUuid { length: 0, bytes: [0; 16] };
+    // SAFETY: the kernel writes the structure of this size that the request names, and nothing else.
+    let result = unsafe { libc::ioctl(dir.as_raw_fd(), REQUEST as libc::Ioctl, &raw mut uuid) };
+    if result != 0 || uuid.length != 16 || uuid.bytes == [0; 16] {
+        return None;
+    }
+    let digits: String = uuid.bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+    Some([&digits[..8], &digits[8..12], &digits[12..16], &digits[16..20], &digits[20..]].join("-"))
+}
+
+fn uuid_from_udev(mount_point: &Path) -> Option<String> {
+    let device = metadata(mount_point).ok()?.dev();
+    let mut links = std::fs::read_dir(BY_UUID).ok()?.flatten();
+    let link = links.find(|link| metadata(link.path()).is_ok_and(|target| target.rdev() == device))?;
+    link.file_name().into_string().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn mountinfo_is_parsed() {
+        assert_eq!(unescape(br"/mnt/a\040b\134"), PathBuf::from("/mnt/a b\\"));
+        assert_eq!(unescape(b"/mnt\\04"), PathBuf::from("/mnt\\04"));
+        assert_eq!(mount_point(Path::new("/proc/self")), Ok(PathBuf::from("/proc")));
+        assert_eq!(mount_point(Path::new("/")), Ok(PathBuf::from("/")));
+        assert_eq!(uuid_of(Path::new("/proc")), None);
+    }
+}

@@ -1,0 +1,50 @@
+//! Affinity rules: they are known by name, and have no handles.
+
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::{handle, marshal};
+use crate::session::{Cluster, Group, map_deleted};
+use crate::sys::*;
+use model::{AffinityType, Win32Code};
+use std::sync::Arc;
+
+exported! {
+    /// A rule for no group yet, which is not enabled.
+    fn ClusterCreateAffinityRule(
+        hcluster: HCLUSTER,
+        rulename: PCWSTR,
+        ruletype: CLUS_AFFINITY_RULE_TYPE,
+    ) -> code u32 {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let name = marshal::read_str(rulename)?;
+        let kind = AffinityType::from_number(ruletype.cast_unsigned());
+        let kind = kind.ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))?;
+        cluster.change(async |client| client.create_affinity_rule(&name, kind, &[], false).await)
+    }
+
+    /// Its groups stay as they are.
+    fn ClusterRemoveAffinityRule(hcluster: HCLUSTER, rulename: PCWSTR) -> code u32 {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let name = marshal::read_str(rulename)?;
+        cluster.change(async |client| client.delete_affinity_rule(&name).await)
+    }
+
+    fn ClusterAddGroupToAffinityRule(hcluster: HCLUSTER, rulename: PCWSTR, hgroup: HGROUP) -> code u32 {
+        let (cluster, group) = cluster_and_group(hcluster, hgroup)?;
+        let name = marshal::read_str(rulename)?;
+        cluster.change(async |client| client.add_group_to_affinity_rule(&name, &group).await).map_err(map_deleted)
+    }
+
+    fn ClusterRemoveGroupFromAffinityRule(hcluster: HCLUSTER, rulename: PCWSTR, hgroup: HGROUP) -> code u32 {
+        let (cluster, group) = cluster_and_group(hcluster, hgroup)?;
+        let name = marshal::read_str(rulename)?;
+        cluster.change(async |client| client.remove_group_from_affinity_rule(&name, &group).await)
+    }
+}
+
+/// A cluster, and the id of a group of the same connection.
+fn cluster_and_group(cluster: HCLUSTER, group: HGROUP) -> Win32Result<(Arc<Cluster>, String)> {
+    let cluster = handle::get::<Cluster>(cluster)?;
+    let group = handle::get::<Group>(group)?;
+    group.cluster.check_same_connection(&cluster)?;
+    Ok((cluster, group.id.clone()))
+}

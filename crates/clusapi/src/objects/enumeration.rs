@@ -1,0 +1,228 @@
+//! Enumerations: snapshots of names, taken when they are opened.
+
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::{handle, marshal};
+use crate::objects::listing::{self, ListedObject};
+use crate::objects::resource_dependencies;
+use crate::session::{Cluster, Group, Node, Resource, close};
+use crate::sys::*;
+use model::Win32Code;
+
+/// What one item says, and what its type is.
+pub struct Item {
+    kind: u32,
+    name: String,
+}
+
+pub fn items(kind: i32, names: Vec<String>) -> impl Iterator<Item = Item> {
+    names.into_iter().map(move |name| Item { kind: kind.cast_unsigned(), name })
+}
+
+fn names(found: Vec<ListedObject>) -> Vec<Item> {
+    found.into_iter().map(|listed| Item { kind: listed.kind, name: listed.name }).collect()
+}
+
+macro_rules! enumerations {
+    ($($(#[$doc:meta])* $kind:ident)*) => {$(
+        $(#[$doc])*
+        struct $kind(Vec<Item>);
+
+        impl AsRef<[Item]> for $kind {
+            fn as_ref(&self) -> &[Item] {
+                &self.0
+            }
+        }
+    )*};
+}
+
+enumerations! {
+    /// HCLUSENUM
+    ClusterItems
+    /// HNODEENUM
+    NodeItems
+    /// HGROUPENUM
+    GroupItems
+    /// HRESENUM
+    ResourceItems
+    /// HRESTYPEENUM
+    ResourceTypeItems
+}
+
+exported! {
+    /// Any mix of nodes, types, resources, groups, networks and interfaces; or the internal networks or the shared volumes alone.
+    fn ClusterOpenEnum(hcluster: HCLUSTER, dwtype: u32) -> handle HCLUSENUM {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        listing::check_cluster_mask(dwtype)?;
+        let found = cluster.query(async |client| { listing::cluster_objects(&client, dwtype).await })?;
+        Ok(handle::insert(ClusterItems(names(found))))
+    }
+
+    fn ClusterGetEnumCount(henum: HCLUSENUM) -> count u32 {
+        count::<ClusterItems>(henum)
+    }
+
+    fn ClusterEnum(henum: HCLUSENUM, dwindex: u32, lpdwtype: *mut u32, lpszname: PWSTR, lpcchname: *mut u32) -> code u32 {
+        write_item::<ClusterItems>(henum, dwindex, lpdwtype, lpszname, lpcchname)
+    }
+
+    fn ClusterCloseEnum(henum: HCLUSENUM) -> code u32 {
+        close::<ClusterItems>(henum).map(|_| ())
+    }
+
+    /// Interfaces, owned groups, and groups that prefer the node.
+    fn ClusterNodeOpenEnum(hnode: HNODE, dwtype: u32) -> handle HNODEENUM {
+        let node = handle::get::<Node>(hnode)?;
+        check_mask(dwtype, listing::NODE_MASK)?;
+        let found = node.query(async |client, id| { listing::node_objects(&client, &id, dwtype).await })?;
+        Ok(handle::insert(NodeItems(names(found))))
+    }
+
+    fn ClusterNodeGetEnumCount(hnodeenum: HNODEENUM) -> count u32 {
+        count::<NodeItems>(hnodeenum)
+    }
+
+    fn ClusterNodeEnum(
+        hnodeenum: HNODEENUM,
+        dwindex: u32,
+        lpdwtype: *mut u32,
+        lpszname: PWSTR,
+        lpcchname: *mut u32,
+    ) -> code u32 {
+        write_item::<NodeItems>(hnodeenum, dwindex, lpdwtype, lpszname, lpcchname)
+    }
+
+    fn ClusterNodeCloseEnum(hnodeenum: HNODEENUM) -> code u32 {
+        close::<NodeItems>(hnodeenum).map(|_| ())
+    }
+
+    /// Resources, and preferred owners in their order.
+    fn ClusterGroupOpenEnum(hgroup: HGROUP, dwtype: u32) -> handle HGROUPENUM {
+        let group = handle::get::<Group>(hgroup)?;
+        check_mask(dwtype, CLUSTER_GROUP_ENUM_ALL)?;
+        let view = group.query(async |client, id| { client.group(&id).await })?;
+        let resources = items(CLUSTER_GROUP_ENUM_CONTAINS, view.resources);
+        let nodes = items(CLUSTER_GROUP_ENUM_NODES, view.preferred_owners);
+        let selected = resources.chain(nodes).filter(|item| dwtype & item.kind != 0);
+        Ok(handle::insert(GroupItems(selected.collect())))
+    }
+
+    fn ClusterGroupGetEnumCount(hgroupenum: HGROUPENUM) -> count u32 {
+        count::<GroupItems>(hgroupenum)
+    }
+
+    fn ClusterGroupEnum(
+        hgroupenum: HGROUPENUM,
+        dwindex: u32,
+        lpdwtype: *mut u32,
+        lpszresourcename: PWSTR,
+        lpcchname: *mut u32,
+    ) -> code u32 {
+        write_item::<GroupItems>(hgroupenum, dwindex, lpdwtype, lpszresourcename, lpcchname)
+    }
+
+    fn ClusterGroupCloseEnum(hgroupenum: HGROUPENUM) -> code u32 {
+        close::<GroupItems>(hgroupenum).map(|_| ())
+    }
+
+    /// What it depends on, what depends on it, and possible owners.
+    fn ClusterResourceOpenEnum(hresource: HRESOURCE, dwtype: u32) -> handle HRESENUM {
+        let resource = handle::get::<Resource>(hresource)?;
+        let known = CLUSTER_RESOURCE_ENUM_DEPENDS | CLUSTER_RESOURCE_ENUM_PROVIDES | CLUSTER_RESOURCE_ENUM_NODES;
+        check_mask(dwtype, known)?;
+        let mut found = Vec::new();
+        if has_bit(dwtype, CLUSTER_RESOURCE_ENUM_DEPENDS) {
+            found.extend(items(CLUSTER_RESOURCE_ENUM_DEPENDS, resource_dependencies::providers(&resource)?));
+        }
+        if has_bit(dwtype, CLUSTER_RESOURCE_ENUM_PROVIDES) {
+            found.extend(items(CLUSTER_RESOURCE_ENUM_PROVIDES, resource_dependencies::dependents(&resource)?));
+        }
+        if has_bit(dwtype, CLUSTER_RESOURCE_ENUM_NODES) {
+            let view = resource.query(async |client, id| { client.resource(&id).await })?;
+            found.extend(items(CLUSTER_RESOURCE_ENUM_NODES, view.possible_owners));
+        }
+        Ok(handle::insert(ResourceItems(found)))
+    }
+
+    fn ClusterResourceGetEnumCount(hresenum: HRESENUM) -> count u32 {
+        count::<ResourceItems>(hresenum)
+    }
+
+    fn ClusterResourceEnum(
+        hresenum: HRESENUM,
+        dwindex: u32,
+        lpdwtype: *mut u32,
+        lpszname: PWSTR,
+        lpcchname: *mut u32,
+    ) -> code u32 {
+        write_item::<ResourceItems>(hresenum, dwindex, lpdwtype, lpszname, lpcchname)
+    }
+
+    fn ClusterResourceCloseEnum(hresenum: HRESENUM) -> code u32 {
+        close::<ResourceItems>(hresenum).map(|_| ())
+    }
+
+    /// Nodes that support the type, and its resources.
+    fn ClusterResourceTypeOpenEnum(hcluster: HCLUSTER, lpszresourcetypename: PCWSTR, dwtype: u32) -> handle HRESTYPEENUM {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let name = marshal::read_str(lpszresourcetypename)?;
+        check_mask(dwtype, CLUSTER_RESOURCE_TYPE_ENUM_ALL)?;
+        let view = cluster.query(async |client| { client.resource_type(&name).await })?;
+        let nodes = items(CLUSTER_RESOURCE_TYPE_ENUM_NODES, view.possible_owners);
+        let resources = items(CLUSTER_RESOURCE_TYPE_ENUM_RESOURCES, view.resources);
+        let selected = nodes.chain(resources).filter(|item| dwtype & item.kind != 0);
+        Ok(handle::insert(ResourceTypeItems(selected.collect())))
+    }
+
+    fn ClusterResourceTypeGetEnumCount(hrestypeenum: HRESTYPEENUM) -> count u32 {
+        count::<ResourceTypeItems>(hrestypeenum)
+    }
+
+    fn ClusterResourceTypeEnum(
+        hrestypeenum: HRESTYPEENUM,
+        dwindex: u32,
+        lpdwtype: *mut u32,
+        lpszname: PWSTR,
+        lpcchname: *mut u32,
+    ) -> code u32 {
+        write_item::<ResourceTypeItems>(hrestypeenum, dwindex, lpdwtype, lpszname, lpcchname)
+    }
+
+    fn ClusterResourceTypeCloseEnum(hrestypeenum: HRESTYPEENUM) -> code u32 {
+        close::<ResourceTypeItems>(hrestypeenum).map(|_| ())
+    }
+}
+
+/// Which kinds are wanted: at least one, and only known ones.
+pub fn check_mask(mask: u32, known: i32) -> Win32Result<()> {
+    let is_valid = mask != 0 && mask & !known.cast_unsigned() == 0;
+    if is_valid { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
+}
+
+pub fn has_bit(mask: u32, kind: i32) -> bool {
+    mask & kind.cast_unsigned() != 0
+}
+
+pub fn count<T: AsRef<[Item]> + Send + Sync + 'static>(enumeration: isize) -> Win32Result<u32> {
+    marshal::len_u32(handle::get::<T>(enumeration)?.as_ref().as_ref().len())
+}
+
+/// One item, to places that are null or wanted.
+///
+/// # Safety
+/// Each is null or points at what it says.
+pub unsafe fn write_item<T: AsRef<[Item]> + Send + Sync + 'static>(
+    enumeration: isize,
+    index: u32,
+    kind: *mut u32,
+    name: PWSTR,
+    length: *mut u32,
+) -> Win32Result<()> {
+    let enumeration = handle::get::<T>(enumeration)?;
+    let item = enumeration.as_ref().as_ref().get(index as usize);
+    let item = item.ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
+    // SAFETY: the caller's promise.
+    unsafe {
+        marshal::put(kind, item.kind);
+        marshal::write_str(&item.name, name, length)
+    }
+}

@@ -1,0 +1,369 @@
+//! Enumerations of the second kind: items with id, name and more, in one buffer each. They are snapshots too, all of one
+//! moment, and what an item has is asked for when the enumeration is opened: the cluster is not asked again.
+
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::{handle, marshal};
+use crate::objects::enumeration::check_mask;
+use crate::objects::listing::{self, ListedObject};
+use crate::properties::encoding::ListEncoder;
+use crate::session::{Cluster, Node, close};
+use crate::sys::*;
+use client::{ItemView, ItemsQuery, ObjectKind, PropertyScope};
+use model::Win32Code;
+use std::mem::take;
+use std::sync::Arc;
+
+/// CLUS_FLAGS: a core group.
+const CORE: u32 = 1;
+
+/// HCLUSENUMEX
+struct ClusterItems(Vec<ListedObject>);
+
+/// HNODEENUMEX
+struct NodeItems(Vec<ListedObject>);
+
+struct GroupItem {
+    id: String,
+    name: String,
+    state: i32,
+    owner: String,
+    flags: u32,
+    common: Arc<[u8]>,
+    read_only: Arc<[u8]>,
+}
+
+/// HGROUPENUMEX
+struct GroupItems(Vec<GroupItem>);
+
+struct ResourceItem {
+    id: String,
+    name: String,
+    group: String,
+    group_id: String,
+    common: Arc<[u8]>,
+    read_only: Arc<[u8]>,
+}
+
+/// HRESENUMEX
+struct ResourceItems(Vec<ResourceItem>);
+
+exported! {
+    /// As ClusterOpenEnum. No options are known.
+    fn ClusterOpenEnumEx(hcluster: HCLUSTER, dwtype: u32, poptions: *const core::ffi::c_void) -> handle HCLUSENUMEX {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        reject_options(poptions)?;
+        listing::check_cluster_mask(dwtype)?;
+        Ok(handle::insert(ClusterItems(cluster.query(async |client| listing::cluster_objects(&client, dwtype).await)?)))
+    }
+
+    fn ClusterGetEnumCountEx(hclusterenum: HCLUSENUMEX) -> count u32 {
+        marshal::len_u32(handle::get::<ClusterItems>(hclusterenum)?.0.len())
+    }
+
+    fn ClusterEnumEx(
+        hclusterenum: HCLUSENUMEX,
+        dwindex: u32,
+        pitem: *mut CLUSTER_ENUM_ITEM,
+        cbitem: *mut u32,
+    ) -> code u32 {
+        write_item(&handle::get::<ClusterItems>(hclusterenum)?.0, dwindex, pitem, cbitem)
+    }
+
+    fn ClusterCloseEnumEx(hclusterenum: HCLUSENUMEX) -> code u32 {
+        close::<ClusterItems>(hclusterenum).map(|_| ())
+    }
+
+    /// As ClusterNodeOpenEnum. No options are known.
+    fn ClusterNodeOpenEnumEx(hnode: HNODE, dwtype: u32, poptions: *const core::ffi::c_void) -> handle HNODEENUMEX {
+        let node = handle::get::<Node>(hnode)?;
+        reject_options(poptions)?;
+        check_mask(dwtype, listing::NODE_MASK)?;
+        Ok(handle::insert(NodeItems(node.query(async |client, id| listing::node_objects(&client, &id, dwtype).await)?)))
+    }
+
+    fn ClusterNodeGetEnumCountEx(hnodeenum: HNODEENUMEX) -> count u32 {
+        marshal::len_u32(handle::get::<NodeItems>(hnodeenum)?.0.len())
+    }
+
+    fn ClusterNodeEnumEx(hnodeenum: HNODEENUMEX, dwindex: u32, pitem: *mut CLUSTER_ENUM_ITEM, cbitem: *mut u32) -> code u32 {
+        write_item(&handle::get::<NodeItems>(hnodeenum)?.0, dwindex, pitem, cbitem)
+    }
+
+    fn ClusterNodeCloseEnumEx(hnodeenum: HNODEENUMEX) -> code u32 {
+        close::<NodeItems>(hnodeenum).map(|_| ())
+    }
+
+    /// All groups, each with the common properties that are named, those that can be written and those that can only be read.
+    fn ClusterGroupOpenEnumEx(
+        hcluster: HCLUSTER,
+        lpszproperties: PCWSTR,
+        cbproperties: u32,
+        lpszroproperties: PCWSTR,
+        cbroproperties: u32,
+        dwflags: u32,
+    ) -> handle HGROUPENUMEX {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let requested = RequestedProperties::read(lpszproperties, cbproperties, lpszroproperties, cbroproperties, dwflags)?;
+        let items = requested.list(&cluster, ObjectKind::Group, |group, common, read_only| GroupItem {
+            id: group.id,
+            name: group.name,
+            state: group.state,
+            owner: group.owner,
+            flags: if group.core { CORE } else { 0 },
+            common,
+            read_only,
+        })?;
+        Ok(handle::insert(GroupItems(items)))
+    }
+
+    fn ClusterGroupGetEnumCountEx(hgroupenumex: HGROUPENUMEX) -> count u32 {
+        marshal::len_u32(handle::get::<GroupItems>(hgroupenumex)?.0.len())
+    }
+
+    fn ClusterGroupEnumEx(
+        hgroupenumex: HGROUPENUMEX,
+        dwindex: u32,
+        pitem: *mut CLUSTER_GROUP_ENUM_ITEM,
+        cbitem: *mut u32,
+    ) -> code u32 {
+        let items = handle::get::<GroupItems>(hgroupenumex)?;
+        let item = items.0.get(dwindex as usize).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
+        let mut writer = ItemWriter::<CLUSTER_GROUP_ENUM_ITEM>::new();
+        let parts = [writer.text(&item.id), writer.text(&item.name), writer.text(&item.owner)];
+        let lists = [writer.bytes(&item.common), writer.bytes(&item.read_only)];
+        writer.write(pitem, cbitem, |pointer| CLUSTER_GROUP_ENUM_ITEM {
+            dwVersion: 1,
+            cbId: parts[0].size,
+            lpszId: pointer(parts[0]).cast(),
+            cbName: parts[1].size,
+            lpszName: pointer(parts[1]).cast(),
+            state: item.state,
+            cbOwnerNode: parts[2].size,
+            lpszOwnerNode: pointer(parts[2]).cast(),
+            dwFlags: item.flags,
+            cbProperties: lists[0].size,
+            pProperties: pointer(lists[0]).cast(),
+            cbRoProperties: lists[1].size,
+            pRoProperties: pointer(lists[1]).cast(),
+        })
+    }
+
+    fn ClusterGroupCloseEnumEx(hgroupenumex: HGROUPENUMEX) -> code u32 {
+        close::<GroupItems>(hgroupenumex).map(|_| ())
+    }
+
+    /// All resources, as [`ClusterGroupOpenEnumEx`].
+    fn ClusterResourceOpenEnumEx(
+        hcluster: HCLUSTER,
+        lpszproperties: PCWSTR,
+        cbproperties: u32,
+        lpszroproperties: PCWSTR,
+        cbroproperties: u32,
+        dwflags: u32,
+    ) -> handle HRESENUMEX {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let requested = RequestedProperties::read(lpszproperties, cbproperties, lpszroproperties, cbroproperties, dwflags)?;
+        let items = requested.list(&cluster, ObjectKind::Resource, |resource, common, read_only| {
+            let ItemView { id, name, group, group_id, .. } = resource;
+            ResourceItem { id, name, group, group_id, common, read_only }
+        })?;
+        Ok(handle::insert(ResourceItems(items)))
+    }
+
+    fn ClusterResourceGetEnumCountEx(hresourceenumex: HRESENUMEX) -> count u32 {
+        marshal::len_u32(handle::get::<ResourceItems>(hresourceenumex)?.0.len())
+    }
+
+    fn ClusterResourceEnumEx(
+        hresourceenumex: HRESENUMEX,
+        dwindex: u32,
+        pitem: *mut CLUSTER_RESOURCE_ENUM_ITEM,
+        cbitem: *mut u32,
+    ) -> code u32 {
+        let items = handle::get::<ResourceItems>(hresourceenumex)?;
+        let item = items.0.get(dwindex as usize).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
+        let mut writer = ItemWriter::<CLUSTER_RESOURCE_ENUM_ITEM>::new();
+        let parts = [&item.id, &item.name, &item.group, &item.group_id].map(|part| writer.text(part));
+        let lists = [writer.bytes(&item.common), writer.bytes(&item.read_only)];
+        writer.write(pitem, cbitem, |pointer| CLUSTER_RESOURCE_ENUM_ITEM {
+            dwVersion: 1,
+            cbId: parts[0].size,
+            lpszId: pointer(parts[0]).cast(),
+            cbName: parts[1].size,
+            lpszName: pointer(parts[1]).cast(),
+            cbOwnerGroupName: parts[2].size,
+            lpszOwnerGroupName: pointer(parts[2]).cast(),
+            cbOwnerGroupId: parts[3].size,
+            lpszOwnerGroupId: pointer(parts[3]).cast(),
+            cbProperties: lists[0].size,
+            pProperties: pointer(lists[0]).cast(),
+            cbRoProperties: lists[1].size,
+            pRoProperties: pointer(lists[1]).cast(),
+        })
+    }
+
+    fn ClusterResourceCloseEnumEx(hresourceenumex: HRESENUMEX) -> code u32 {
+        close::<ResourceItems>(hresourceenumex).map(|_| ())
+    }
+}
+
+fn reject_options(options: *const core::ffi::c_void) -> Win32Result<()> {
+    if options.is_null() { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
+}
+
+/// The names of common properties that an item is to have.
+struct RequestedProperties {
+    writable: Vec<String>,
+    read_only: Vec<String>,
+}
+
+impl RequestedProperties {
+    /// Each list is null or as many bytes of texts as are said, with an empty one at the end.
+    unsafe fn read(
+        writable: PCWSTR,
+        bytes: u32,
+        read_only: PCWSTR,
+        read_only_bytes: u32,
+        flags: u32,
+    ) -> Win32Result<RequestedProperties> {
+        if flags != 0 {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        // SAFETY: the caller's promise.
+        unsafe {
+            Ok(RequestedProperties { writable: names(writable, bytes)?, read_only: names(read_only, read_only_bytes)? })
+        }
+    }
+
+    /// All objects of a kind, each with its property lists of what is wanted. What objects of the kind do not have is left out.
+    fn list<T>(
+        &self,
+        cluster: &Cluster,
+        kind: ObjectKind,
+        build: impl Fn(ItemView, Arc<[u8]>, Arc<[u8]>) -> T,
+    ) -> Win32Result<Vec<T>> {
+        let query = ItemsQuery {
+            kinds: vec![kind],
+            facts: true,
+            properties: self.writable.clone(),
+            read_only_properties: self.read_only.clone(),
+            ..ItemsQuery::default()
+        };
+        let listed = cluster.query(async |client| client.items(&query).await)?;
+        let mut writable = ListEncoder::new(kind, PropertyScope::Common, &listed.properties);
+        let mut read_only = ListEncoder::new(kind, PropertyScope::Common, &listed.read_only_properties);
+        let row = |mut item: ItemView| {
+            let read_only_values = item.values.split_off(listed.properties.len());
+            let common = if self.writable.is_empty() { Arc::default() } else { writable.list(take(&mut item.values)) };
+            let facts = if self.read_only.is_empty() { Arc::default() } else { read_only.list(read_only_values) };
+            build(item, common, facts)
+        };
+        Ok(listed.items.into_iter().map(row).collect())
+    }
+}
+
+unsafe fn names(list: PCWSTR, bytes: u32) -> Win32Result<Vec<String>> {
+    if list.is_null() || bytes < 2 {
+        return Ok(Vec::new());
+    }
+    // SAFETY: the caller's promise.
+    let units = unsafe { std::slice::from_raw_parts(list, bytes as usize / 2) };
+    let names = units.split(|unit| *unit == 0).take_while(|name| !name.is_empty());
+    let text = |name: &[u16]| String::from_utf16(name).map_err(|_| Fail(Win32Code::ERROR_INVALID_PARAMETER));
+    names.map(text).collect()
+}
+
+unsafe fn write_item(
+    items: &[ListedObject],
+    index: u32,
+    out: *mut CLUSTER_ENUM_ITEM,
+    size: *mut u32,
+) -> Win32Result<()> {
+    let item = items.get(index as usize).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
+    let mut writer = ItemWriter::<CLUSTER_ENUM_ITEM>::new();
+    let (id, name) = (writer.text(&item.id), writer.text(&item.name));
+    // SAFETY: the caller's promise.
+    unsafe {
+        writer.write(out, size, |at| CLUSTER_ENUM_ITEM {
+            dwVersion: 1,
+            dwType: item.kind,
+            cbId: id.size,
+            lpszId: at(id).cast(),
+            cbName: name.size,
+            lpszName: at(name).cast(),
+        })
+    }
+}
+
+/// Enough for the texts of most items.
+const INITIAL_CAPACITY: usize = 512;
+
+/// A structure with what it points at behind it, in one buffer.
+struct ItemWriter<T> {
+    trailing: Vec<u8>,
+    marker: std::marker::PhantomData<T>,
+}
+
+/// A part behind the structure.
+#[derive(Clone, Copy)]
+struct Part {
+    offset: usize,
+    /// In bytes; a text's with its terminator. Nothing has no place.
+    size: u32,
+}
+
+impl<T> ItemWriter<T> {
+    fn new() -> ItemWriter<T> {
+        ItemWriter { trailing: Vec::with_capacity(INITIAL_CAPACITY), marker: std::marker::PhantomData }
+    }
+
+    fn text(&mut self, text: &str) -> Part {
+        self.part(|trailing| {
+            text.encode_utf16().chain([0]).for_each(|unit| trailing.extend_from_slice(&unit.to_le_bytes()))
+        })
+    }
+
+    fn bytes(&mut self, bytes: &[u8]) -> Part {
+        self.part(|trailing| trailing.extend_from_slice(bytes))
+    }
+
+    fn part(&mut self, put: impl FnOnce(&mut Vec<u8>)) -> Part {
+        // Property lists are made of parts of four bytes.
+        self.trailing.resize(self.trailing.len().next_multiple_of(4), 0);
+        let start = self.trailing.len();
+        put(&mut self.trailing);
+        Part { offset: size_of::<T>() + start, size: (self.trailing.len() - start) as u32 }
+    }
+
+    /// A null place asks for the size, with success; one that is too small gets nothing.
+    ///
+    /// # Safety
+    /// `place` is null or has as many bytes as `size` says.
+    unsafe fn write(
+        self,
+        out: *mut T,
+        size: *mut u32,
+        build: impl FnOnce(&dyn Fn(Part) -> *mut u8) -> T,
+    ) -> Win32Result<()> {
+        if size.is_null() {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        // SAFETY: as above; not more is written than fits.
+        unsafe {
+            let capacity = *size as usize;
+            let needed = size_of::<T>() + self.trailing.len();
+            *size = marshal::len_u32(needed)?;
+            if out.is_null() {
+                return Ok(());
+            }
+            if needed > capacity {
+                return Err(Fail(Win32Code::ERROR_MORE_DATA));
+            }
+            let start = out.cast::<u8>();
+            let at = |part: Part| if part.size == 0 { std::ptr::null_mut() } else { start.add(part.offset) };
+            out.write(build(&at));
+            std::ptr::copy_nonoverlapping(self.trailing.as_ptr(), start.add(size_of::<T>()), self.trailing.len());
+        }
+        Ok(())
+    }
+}

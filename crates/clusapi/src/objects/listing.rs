@@ -1,0 +1,94 @@
+//! What enumerations list: objects of some kinds, all of one moment.
+
+use crate::boundary::Win32Result;
+use crate::objects::enumeration::{check_mask, has_bit};
+use crate::sys::*;
+use client::{Client, ItemsQuery, ObjectKind};
+use model::Refusal;
+
+/// An object, and the bit of its kind.
+pub struct ListedObject {
+    pub kind: u32,
+    pub id: String,
+    pub name: String,
+}
+
+/// Which bit of an enumeration stands for which kind.
+type Kinds = &'static [(i32, ObjectKind)];
+
+const CLUSTER_KINDS: Kinds = &[
+    (CLUSTER_ENUM_NODE, ObjectKind::Node),
+    (CLUSTER_ENUM_RESTYPE, ObjectKind::ResourceType),
+    (CLUSTER_ENUM_RESOURCE, ObjectKind::Resource),
+    (CLUSTER_ENUM_GROUP, ObjectKind::Group),
+    (CLUSTER_ENUM_NETWORK, ObjectKind::Network),
+    (CLUSTER_ENUM_NETINTERFACE, ObjectKind::NetworkInterface),
+];
+
+const NODE_KINDS: Kinds =
+    &[(CLUSTER_NODE_ENUM_NETINTERFACES, ObjectKind::NetworkInterface), (CLUSTER_NODE_ENUM_GROUPS, ObjectKind::Group)];
+
+/// What is enumerated by itself, and with nothing else.
+const EXCLUSIVE_TYPES: [i32; 2] = [CLUSTER_ENUM_INTERNAL_NETWORK, CLUSTER_ENUM_SHARED_VOLUME_RESOURCE];
+/// ClusterNetworkRoleInternalUse, also beside another use.
+const INTERNAL_USE: u32 = 1;
+
+/// Whether these bits of CLUSTER_ENUM go together.
+pub fn check_cluster_mask(mask: u32) -> Win32Result<()> {
+    if EXCLUSIVE_TYPES.contains(&mask.cast_signed()) { Ok(()) } else { check_mask(mask, CLUSTER_ENUM_ALL) }
+}
+
+/// `wanted`: bits of CLUSTER_ENUM that go together.
+pub async fn cluster_objects(client: &Client, mask: u32) -> Result<Vec<ListedObject>, Refusal> {
+    match mask.cast_signed() {
+        CLUSTER_ENUM_INTERNAL_NETWORK => internal_networks(client, mask).await,
+        // No resource is a shared volume yet.
+        CLUSTER_ENUM_SHARED_VOLUME_RESOURCE => client.cluster().await.map(|_| Vec::new()),
+        _ => list_objects(client, CLUSTER_KINDS, mask, None).await,
+    }
+}
+
+/// Those by which nodes speak to each other, in the order in which they prefer them.
+async fn internal_networks(client: &Client, kind: u32) -> Result<Vec<ListedObject>, Refusal> {
+    let mut networks = client.networks().await?;
+    networks.retain(|network| network.role & INTERNAL_USE != 0);
+    networks.sort_by_key(|network| network.metric);
+    Ok(networks.into_iter().map(|network| ListedObject { kind, id: network.id, name: network.name }).collect())
+}
+
+/// What can be asked about a node: its interfaces, the groups that it owns, and those that prefer it, which are no part of "all".
+pub const NODE_MASK: i32 =
+    CLUSTER_NODE_ENUM_NETINTERFACES | CLUSTER_NODE_ENUM_GROUPS | CLUSTER_NODE_ENUM_PREFERRED_GROUPS;
+
+/// `wanted`: bits of CLUSTER_NODE_ENUM.
+pub async fn node_objects(client: &Client, node: &str, mask: u32) -> Result<Vec<ListedObject>, Refusal> {
+    let mut found = match mask == CLUSTER_NODE_ENUM_PREFERRED_GROUPS.cast_unsigned() {
+        true => Vec::new(),
+        false => list_objects(client, NODE_KINDS, mask, Some(node)).await?,
+    };
+    if has_bit(mask, CLUSTER_NODE_ENUM_PREFERRED_GROUPS) {
+        let node = client.node(node).await?.name;
+        let prefer = client.groups().await?.into_iter().filter(|group| group.preferred_owners.contains(&node));
+        let kind = CLUSTER_NODE_ENUM_PREFERRED_GROUPS.cast_unsigned();
+        found.extend(prefer.map(|group| ListedObject { kind, id: group.id, name: group.name }));
+    }
+    Ok(found)
+}
+
+async fn list_objects(
+    client: &Client,
+    kinds: Kinds,
+    mask: u32,
+    node: Option<&str>,
+) -> Result<Vec<ListedObject>, Refusal> {
+    let requested = kinds.iter().filter(|(bit, _)| has_bit(mask, *bit)).map(|(_, kind)| *kind);
+    let node = node.map(str::to_owned);
+    let query = ItemsQuery { kinds: requested.collect(), node, ..ItemsQuery::default() };
+    let items = client.items(&query).await?.items.into_iter();
+    let bit_of = |number: i32| kinds.iter().find(|(_, kind)| *kind as i32 == number).map(|(bit, _)| *bit);
+    Ok(items
+        .filter_map(|item| {
+            Some(ListedObject { kind: bit_of(item.kind)?.cast_unsigned(), id: item.id, name: item.name })
+        })
+        .collect())
+}

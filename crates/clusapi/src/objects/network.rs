@@ -1,0 +1,98 @@
+//! Cluster networks.
+
+use crate::boundary::Win32Result;
+use crate::ffi::{handle, marshal};
+use crate::objects::enumeration::{self, Item, check_mask, items};
+use crate::session::access::Access;
+use crate::session::{Cluster, Network, close, cluster_of, open_object};
+use crate::sys::*;
+use client::Reply;
+
+exported! {
+    /// By name or id.
+    fn OpenClusterNetwork(hcluster: HCLUSTER, lpsznetworkname: PCWSTR) -> handle HNETWORK {
+        open(hcluster, lpsznetworkname, Access::FULL, std::ptr::null_mut())
+    }
+
+    /// [`OpenClusterNetwork`] with the access that is wanted.
+    fn OpenClusterNetworkEx(
+        hcluster: HCLUSTER,
+        lpsznetworkname: PCWSTR,
+        dwdesiredaccess: u32,
+        lpdwgrantedaccess: *mut u32,
+    ) -> handle HNETWORK {
+        open(hcluster, lpsznetworkname, dwdesiredaccess, lpdwgrantedaccess)
+    }
+
+    fn CloseClusterNetwork(hnetwork: HNETWORK) -> boolean BOOL {
+        close::<Network>(hnetwork)
+    }
+
+    fn GetClusterFromNetwork(hnetwork: HNETWORK) -> handle HCLUSTER {
+        cluster_of::<Network>(hnetwork)
+    }
+
+    /// Its id in text; asked of the cluster, because a network may be gone.
+    fn GetClusterNetworkId(hnetwork: HNETWORK, lpsznetworkid: PWSTR, lpcchname: *mut u32) -> code u32 {
+        let network = handle::get::<Network>(hnetwork)?;
+        let view = network.query(async |client, id| { client.network(&id).await })?;
+        marshal::write_str(&view.id, lpsznetworkid, lpcchname)
+    }
+
+    /// Unavailable 0, Down 1, Partitioned 2, Up 3.
+    fn GetClusterNetworkState(hnetwork: HNETWORK) -> state CLUSTER_NETWORK_STATE {
+        let network = handle::get::<Network>(hnetwork)?;
+        let view = network.query(async |client, id| { client.network(&id).await })?;
+        Ok(view.state().number())
+    }
+
+    fn SetClusterNetworkName | SetClusterNetworkNameEx(hnetwork: HNETWORK, lpszname: PCWSTR) -> code u32 {
+        let network = handle::get::<Network>(hnetwork)?;
+        let name = marshal::read_str(lpszname)?;
+        network.change(async |client, id| { client.rename_network(&id, &name).await }).map(|()| Reply::Done)
+    }
+
+    /// Its interfaces.
+    fn ClusterNetworkOpenEnum(hnetwork: HNETWORK, dwtype: u32) -> handle HNETWORKENUM {
+        let network = handle::get::<Network>(hnetwork)?;
+        check_mask(dwtype, CLUSTER_NETWORK_ENUM_ALL)?;
+        let view = network.query(async |client, id| { client.network(&id).await })?;
+        Ok(handle::insert(NetworkItems(items(CLUSTER_NETWORK_ENUM_NETINTERFACES, view.interfaces).collect())))
+    }
+
+    fn ClusterNetworkGetEnumCount(hnetworkenum: HNETWORKENUM) -> count u32 {
+        enumeration::count::<NetworkItems>(hnetworkenum)
+    }
+
+    fn ClusterNetworkEnum(
+        hnetworkenum: HNETWORKENUM,
+        dwindex: u32,
+        lpdwtype: *mut u32,
+        lpszname: PWSTR,
+        lpcchname: *mut u32,
+    ) -> code u32 {
+        enumeration::write_item::<NetworkItems>(hnetworkenum, dwindex, lpdwtype, lpszname, lpcchname)
+    }
+
+    fn ClusterNetworkCloseEnum(hnetworkenum: HNETWORKENUM) -> code u32 {
+        close::<NetworkItems>(hnetworkenum).map(|_| ())
+    }
+}
+
+/// HNETWORKENUM
+struct NetworkItems(Vec<Item>);
+
+impl AsRef<[Item]> for NetworkItems {
+    fn as_ref(&self) -> &[Item] {
+        &self.0
+    }
+}
+
+unsafe fn open(cluster: HCLUSTER, name: PCWSTR, desired: u32, granted: *mut u32) -> Win32Result<isize> {
+    handle::get::<Cluster>(cluster)?;
+    // SAFETY: the caller's promise.
+    unsafe {
+        let name = marshal::read_str(name)?;
+        open_object::<Network>(cluster, desired, granted, async |client| Ok(client.network(&name).await?.id))
+    }
+}

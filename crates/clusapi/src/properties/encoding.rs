@@ -1,0 +1,225 @@
+//! Properties as property lists.
+
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::marshal;
+use client::{ObjectKind, PropertyChange, PropertyScope, PropertyView};
+use model::property::{self, Syntax};
+use model::property_list::{ListedProperty, PropertyValue, decode_property_list, encode_property_list};
+use model::{Value, Win32Code};
+use proto::command::value_from_wire;
+use proto::log;
+use std::sync::Arc;
+
+/// Which part of the properties, and in what form.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Selection {
+    /// A list of those that can be written, with values.
+    Writable,
+    /// A list of those that can only be read, with values.
+    ReadOnly,
+    /// The names of those that can be written.
+    Names,
+    /// A list of all, with the number of the format in place of the value.
+    Formats,
+}
+
+/// The bytes of an answer.
+pub fn encode_selected(
+    kind: ObjectKind,
+    scope: PropertyScope,
+    views: Vec<PropertyView>,
+    selection: Selection,
+) -> Win32Result<Vec<u8>> {
+    let selected = views.into_iter().filter(|view| match selection {
+        Selection::Writable | Selection::Names => !view.read_only,
+        Selection::ReadOnly => view.read_only,
+        Selection::Formats => true,
+    });
+    if selection == Selection::Names {
+        return Ok(marshal::multi_sz_bytes(selected.map(|view| view.name)));
+    }
+    let mut list = Vec::new();
+    for view in selected {
+        let Some(value) = view.value.and_then(|value| value_from_wire(value).ok()) else {
+            // Of a type that is newer than this library.
+            continue;
+        };
+        let syntax = table_syntax(kind, scope, &view.name).unwrap_or_else(|| value_syntax(&value));
+        let mut property = with_value(&view.name, value, syntax);
+        if selection == Selection::Formats {
+            let format = property.values[0].format_number();
+            property.values = vec![PropertyValue::Word(format)];
+        }
+        list.push(property);
+    }
+    Ok(encode_property_list(&list).to_vec())
+}
+
+/// The formats of the properties that resources of a type have, or without a type of those that all have, as a list.
+pub fn resource_formats(type_name: Option<&str>) -> Vec<u8> {
+    let table = match type_name {
+        Some(type_name) => resource_types::private_properties(type_name),
+        None => property::table(ObjectKind::Resource),
+    };
+    let format = |row: &property::Property| {
+        let value = PropertyValue::from_value(&property::default_value(row), row.syntax);
+        ListedProperty { name: row.name.into(), values: vec![PropertyValue::Word(value.format_number())] }
+    };
+    encode_property_list(&table.iter().map(format).collect::<Vec<_>>()).to_vec()
+}
+
+/// The property of this name, if it is a text.
+pub fn find_string(views: &[PropertyView], name: &str) -> Option<String> {
+    let view = views.iter().find(|view| view.name.eq_ignore_ascii_case(name))?;
+    match value_from_wire(view.value.clone()?).ok()? {
+        Value::Sz(text) | Value::ExpandSz(text) => Some(text),
+        _ => None,
+    }
+}
+
+/// The format that the table knows for it, which may be finer than its value's own.
+fn table_syntax(kind: ObjectKind, scope: PropertyScope, name: &str) -> Option<Syntax> {
+    match (scope, table_kind(kind)) {
+        (PropertyScope::Common, Some(object_kind)) => {
+            property::find(property::table(object_kind), name).map(|row| row.syntax)
+        }
+        _ => None,
+    }
+}
+
+fn with_value(name: &str, value: Value, syntax: Syntax) -> ListedProperty {
+    output_property(name, PropertyValue::from_value(&value, syntax))
+}
+
+/// A property as those are told who ask for it.
+pub fn output_property(name: &str, value: PropertyValue) -> ListedProperty {
+    let mut values = vec![value];
+    if let PropertyValue::ExpandSz(text) = &values[0] {
+        // Nothing in a text is expanded here: there is no environment that all nodes share.
+        values.push(PropertyValue::ExpandedSz(text.clone()));
+    }
+    ListedProperty { name: name.to_owned(), values }
+}
+
+/// A stored value of which nothing else is known.
+pub fn stored_property(name: &str, value: &Value) -> ListedProperty {
+    output_property(name, PropertyValue::from_value(value, value_syntax(value)))
+}
+
+/// Properties that many objects have, each with values of its own.
+pub struct ListEncoder<'a> {
+    names: Vec<(&'a str, Option<Syntax>)>,
+    /// The latest values, and their list: most objects have the values of the one before.
+    cached: Option<(Vec<log::Value>, Arc<[u8]>)>,
+}
+
+impl ListEncoder<'_> {
+    pub fn new(kind: ObjectKind, scope: PropertyScope, names: &[String]) -> ListEncoder<'_> {
+        ListEncoder {
+            names: names.iter().map(|name| (name.as_str(), table_syntax(kind, scope, name))).collect(),
+            cached: None,
+        }
+    }
+
+    /// The property list of one object, of its values in the order of the names.
+    pub fn list(&mut self, values: Vec<log::Value>) -> Arc<[u8]> {
+        if let Some((cached, list)) = &self.cached
+            && *cached == values
+        {
+            return Arc::clone(list);
+        }
+        let list = Arc::from(self.encode(values.clone()));
+        self.cached = Some((values, Arc::clone(&list)));
+        list
+    }
+
+    fn encode(&self, values: Vec<log::Value>) -> Vec<u8> {
+        let property = |((name, syntax), value): (&(&str, Option<Syntax>), log::Value)| {
+            // One of a type that is newer than this library is left out.
+            let value = value_from_wire(value).ok()?;
+            let syntax = syntax.unwrap_or_else(|| value_syntax(&value));
+            Some(with_value(name, value, syntax))
+        };
+        encode_property_list(&self.names.iter().zip(values).filter_map(property).collect::<Vec<_>>()).to_vec()
+    }
+}
+
+fn value_syntax(value: &Value) -> Syntax {
+    match value {
+        Value::Sz(_) => Syntax::Sz,
+        Value::ExpandSz(_) => Syntax::ExpandSz,
+        Value::Binary(_) => Syntax::Binary,
+        Value::Dword(_) => Syntax::Dword,
+        Value::MultiSz(_) => Syntax::MultiSz,
+        Value::Qword(_) => Syntax::Qword,
+    }
+}
+
+fn table_kind(kind: ObjectKind) -> Option<ObjectKind> {
+    Some(match kind {
+        ObjectKind::Cluster => ObjectKind::Cluster,
+        ObjectKind::Node => ObjectKind::Node,
+        ObjectKind::Group => ObjectKind::Group,
+        ObjectKind::Resource => ObjectKind::Resource,
+        ObjectKind::ResourceType => ObjectKind::ResourceType,
+        ObjectKind::Network => ObjectKind::Network,
+        ObjectKind::NetworkInterface => ObjectKind::NetworkInterface,
+        ObjectKind::GroupSet => ObjectKind::GroupSet,
+        ObjectKind::AffinityRule => ObjectKind::AffinityRule,
+        _ => return None,
+    })
+}
+
+/// The instructions of a request: a value for resources of a type, by the type's name. Null or no
+/// bytes are none; what is no list is ERROR_INVALID_PARAMETER.
+///
+/// # Safety
+/// Null, or as many bytes as are said.
+pub unsafe fn read_instructions(list: *const u8, bytes: u32) -> Win32Result<Vec<(String, Value)>> {
+    if list.is_null() || bytes == 0 {
+        return Ok(Vec::new());
+    }
+    // SAFETY: as above.
+    let list = unsafe { std::slice::from_raw_parts(list, bytes as usize) };
+    let refused = Fail(Win32Code::ERROR_INVALID_PARAMETER);
+    let list = decode_property_list(list).map_err(|_| refused)?;
+    let named = |property: ListedProperty| {
+        let value = property.values.first().and_then(PropertyValue::to_value);
+        value.map(|value| (property.name, value)).ok_or(refused)
+    };
+    list.into_iter().map(named).collect()
+}
+
+/// What a list wants changed; no bytes are no list.
+pub fn parse_changes(list: &[u8]) -> Win32Result<Vec<PropertyChange>> {
+    if list.is_empty() {
+        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+    }
+    let list = decode_property_list(list)?;
+    let change = |property: ListedProperty| {
+        let value = property.values.first().and_then(PropertyValue::to_value);
+        PropertyChange { name: property.name, value }
+    };
+    Ok(list.into_iter().map(change).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proto::command::value_to_wire;
+
+    #[test]
+    fn encoder_returns_each_objects_own_values() {
+        let names = ["RestartAction", "Description", "PendingTimeout"].map(str::to_owned);
+        let mut encoder = ListEncoder::new(ObjectKind::Resource, PropertyScope::Common, &names);
+        for (action, text) in [(2, ""), (2, ""), (1, "a"), (2, "")] {
+            let newer = log::Value { value: None };
+            let values = vec![value_to_wire(&Value::Dword(action)), value_to_wire(&Value::Sz(text.into())), newer];
+            let list = decode_property_list(&encoder.list(values)).expect("a list");
+            let read: Vec<_> = list.iter().map(|property| (&*property.name, property.values[0].to_value())).collect();
+            let expected =
+                [("RestartAction", Some(Value::Dword(action))), ("Description", Some(Value::Sz(text.into())))];
+            assert_eq!(read, expected);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+//! References to variables of the environment in texts.
+
+use crate::ffi::marshal;
+use crate::sys::*;
+use model::fold;
+
+exported! {
+    /// A copy with the references replaced from the environment of this process, whose names are compared without regard to case.
+    fn ResUtilExpandEnvironmentStrings(pszsrc: PCWSTR) -> pointer PWSTR {
+        Ok(marshal::LocalMem::text(&expand(&marshal::read_str(pszsrc)?))?.into_raw())
+    }
+}
+
+/// Replaces each `%NAME%`. Names that are not known stay as they are.
+pub fn expand(text: &str) -> String {
+    let value = |name: &str| {
+        let has_name = |(other, _): &(std::ffi::OsString, _)| fold::equals(&other.to_string_lossy(), name);
+        // The very name goes before one that only differs in case.
+        let value = std::env::var_os(name).or_else(|| std::env::vars_os().find(has_name).map(|(_, value)| value));
+        value.map(|value| value.to_string_lossy().into_owned())
+    };
+    expand_with(text, value)
+}
+
+fn expand_with(text: &str, value: impl Fn(&str) -> Option<String>) -> String {
+    let (mut expanded, mut rest) = (String::with_capacity(text.len()), text);
+    while let Some((before, after)) = rest.split_once('%') {
+        expanded.push_str(before);
+        let name = after.split_once('%').filter(|(name, _)| !name.is_empty());
+        match name.and_then(|(name, after)| Some((value(name)?, after))) {
+            Some((value, after)) => {
+                expanded.push_str(&value);
+                rest = after;
+            }
+            // The next one may begin a reference.
+            None => {
+                expanded.push('%');
+                rest = after;
+            }
+        }
+    }
+    expanded + rest
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_known_names_are_expanded() {
+        let value = |name: &str| (name == "A").then(|| "%A% and more".to_owned());
+        for (text, expanded) in [
+            ("", ""),
+            ("%A%", "%A% and more"),
+            ("x%A%%A%y", "x%A% and more%A% and morey"),
+            ("%B%A%", "%B%A% and more"),
+            ("100 %", "100 %"),
+            ("%%", "%%"),
+            ("%B%", "%B%"),
+        ] {
+            assert_eq!(expand_with(text, value), expanded, "{text}");
+        }
+    }
+
+    #[test]
+    fn names_are_case_insensitive() {
+        let path = std::env::var("PATH").expect("there is one");
+        assert_eq!(expand("<%PATH%:%pAtH%>"), format!("<{path}:{path}>"));
+    }
+}

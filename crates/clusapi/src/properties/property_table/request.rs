@@ -1,0 +1,83 @@
+//! What a list wants to have changed, by a table, and what is done with it.
+
+use super::block::MemberUpdate;
+use super::item::{Item, Table};
+use crate::boundary::{Fail, Win32Result};
+use crate::properties::private_properties;
+use crate::registry::value_tree::Changes;
+use crate::sys::*;
+use model::Win32Code;
+use model::property_list::{PropertyValue, RawProperty};
+
+/// Values of properties of a table. `None` is no value: a null pointer in a block, and nothing in the database.
+pub type Values<'a> = Vec<(&'a Item, Option<PropertyValue>)>;
+
+pub struct SetRequest<'a> {
+    /// What a list gives no data is none.
+    pub known: Values<'a>,
+    unknown: Vec<&'a RawProperty<'a>>,
+}
+
+impl<'a> SetRequest<'a> {
+    /// Checks the properties of the table by it. Of one that the list has twice, the last word counts.
+    pub fn read(table: &'a Table, list: &'a [RawProperty<'a>], allow_unknown: bool) -> Win32Result<SetRequest<'a>> {
+        let mut request = SetRequest { known: Vec::new(), unknown: Vec::new() };
+        for property in list {
+            match table.find(&property.name) {
+                Some(item) => {
+                    let value = item.accept(&property.values[0])?;
+                    request.known.retain(|(other, _)| !std::ptr::eq(*other, item));
+                    request.known.push((item, value));
+                }
+                None if allow_unknown => request.unknown.push(property),
+                None => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+            }
+        }
+        Ok(request)
+    }
+
+    pub fn changes(&self) -> Win32Result<Changes> {
+        let mut changes = Changes::default();
+        self.unknown.iter().try_for_each(|property| private_properties::add(property, &mut changes))?;
+        add_values(&self.known, &mut changes);
+        Ok(changes)
+    }
+
+    /// As [`fillings`]; a property without a value gets its default.
+    ///
+    /// # Safety
+    /// As there.
+    pub unsafe fn block_updates(self, block: *mut u8) -> Win32Result<Vec<MemberUpdate>> {
+        let or_default = |(item, value): (&'a Item, Option<_>)| (item, value.or_else(|| item.default().cloned()));
+        // SAFETY: as above.
+        unsafe { block_updates(self.known.into_iter().map(or_default).collect(), block) }
+    }
+}
+
+/// To the database, but for what is in memory only, or cannot be changed.
+pub fn add_values(values: &Values<'_>, changes: &mut Changes) {
+    for (item, value) in values {
+        if !item.has_flag(RESUTIL_PROPITEM_IN_MEMORY | RESUTIL_PROPITEM_READ_ONLY) {
+            changes.set(item.path.clone(), value.as_ref().and_then(PropertyValue::to_value));
+        }
+    }
+}
+
+/// The properties of a list that the table does not have.
+pub fn add_unknown(table: &Table, list: &[RawProperty<'_>], changes: &mut Changes) -> Win32Result<()> {
+    let mut unknown = list.iter().filter(|property| table.find(&property.name).is_none());
+    unknown.try_for_each(|property| private_properties::add(property, changes))
+}
+
+/// What has to be done for a block to have these values; nothing for a null one.
+///
+/// # Safety
+/// Null, or a block of their table.
+pub unsafe fn block_updates(values: Values<'_>, block: *mut u8) -> Win32Result<Vec<MemberUpdate>> {
+    if block.is_null() {
+        return Ok(Vec::new());
+    }
+    // SAFETY: as above.
+    let update = |(item, value): (&Item, _)| unsafe { item.prepare_update(block, value) }.transpose();
+    values.into_iter().filter_map(update).collect()
+}

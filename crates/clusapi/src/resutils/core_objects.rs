@@ -1,0 +1,106 @@
+//! What belongs to the cluster itself: its group, its name and address, and the witness.
+
+use crate::boundary::Win32Result;
+use crate::ffi::{handle, marshal};
+use crate::objects::resource_dependencies::NETWORK_NAME;
+use crate::resutils::dependency_search::{ResourceClass, find_provider};
+use crate::session::access::Access;
+use crate::session::{Cluster, Group, ObjectHandle, Opened, Resource};
+use crate::sys::*;
+use client::GroupView;
+use model::{Win32Code, fold};
+
+exported! {
+    /// The resources that are the cluster's name, the first of its addresses, and the witness. What the cluster does not have is null, as is its
+    /// handle; the caller need not want each.
+    fn ResUtilGetCoreClusterResources(
+        hcluster: HCLUSTER,
+        phclusternameresource: *mut HRESOURCE,
+        phclusteripaddressresource: *mut HRESOURCE,
+        phclusterquorumresource: *mut HRESOURCE,
+    ) -> code u32 {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let access = cluster.grant(Access::FULL)?;
+        let core = CoreResources::find(&cluster, !phclusteripaddressresource.is_null())?;
+        let outputs = [
+            (core.name, phclusternameresource),
+            (core.address, phclusteripaddressresource),
+            (core.witness, phclusterquorumresource),
+        ];
+        outputs.into_iter().for_each(|(id, out)| put_handle(&cluster, access, id, out));
+        Ok(())
+    }
+
+    /// [`ResUtilGetCoreClusterResources`] without the address, and with the access that is wanted.
+    fn ResUtilGetCoreClusterResourcesEx(
+        hclusterin: HCLUSTER,
+        phclusternameresourceout: *mut HRESOURCE,
+        phclusterquorumresourceout: *mut HRESOURCE,
+        dwdesiredaccess: u32,
+    ) -> code u32 {
+        let cluster = handle::get::<Cluster>(hclusterin)?;
+        let access = cluster.grant(dwdesiredaccess)?;
+        let core = CoreResources::find(&cluster, false)?;
+        put_handle(&cluster, access, core.name, phclusternameresourceout);
+        put_handle(&cluster, access, core.witness, phclusterquorumresourceout);
+        Ok(())
+    }
+
+    /// The group of the cluster's name and address.
+    fn ResUtilGetCoreGroup(hcluster: HCLUSTER) -> handle HGROUP {
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let access = cluster.grant(Access::FULL)?;
+        let id = core_group(&cluster)?.id;
+        Ok(handle::insert(Group::new(Opened { cluster: Cluster::clone(&cluster), access, id })))
+    }
+}
+
+fn core_group(cluster: &Cluster) -> Win32Result<GroupView> {
+    let groups = cluster.query(async |client| client.groups().await)?;
+    let core = groups.into_iter().find(|group| group.group_type == ClusGroupTypeCoreCluster.cast_unsigned());
+    core.ok_or(Win32Code::ERROR_GROUP_NOT_FOUND.into())
+}
+
+/// Ids of resources.
+struct CoreResources {
+    name: Option<String>,
+    address: Option<String>,
+    witness: Option<String>,
+}
+
+impl CoreResources {
+    /// The address is looked for when it is wanted.
+    fn find(cluster: &Cluster, with_address: bool) -> Win32Result<CoreResources> {
+        let witness = cluster.query(async |client| client.cluster().await)?.witness.map(|witness| witness.resource);
+        let group = core_group(cluster)?.id;
+        let resources = cluster.query(async |client| client.resources_of(&group).await)?;
+        let is_name =
+            |resource: &client::ResourceView| resource.core && fold::equals(&resource.type_name, NETWORK_NAME);
+        let name = resources.into_iter().find(is_name).map(|resource| resource.id);
+        let address = match &name {
+            Some(name) if with_address => address_of(cluster, name)?,
+            _ => None,
+        };
+        Ok(CoreResources { name, address, witness })
+    }
+}
+
+/// What a network name depends on that is of the network class.
+fn address_of(cluster: &Cluster, name: &str) -> Win32Result<Option<String>> {
+    let name = Resource::new(Opened { cluster: cluster.clone(), access: Access::Read, id: name.to_owned() });
+    let network = ResourceClass { class: CLUS_RESCLASS_NETWORK.cast_unsigned(), subclass: 0 };
+    Ok(find_provider(&name, false, network.matcher(cluster))?.map(|address| address.id))
+}
+
+/// A handle, if the caller wants one.
+///
+/// # Safety
+/// `place` is null or points at a place for a handle.
+unsafe fn put_handle(cluster: &Cluster, access: Access, id: Option<String>, out: *mut HRESOURCE) {
+    if out.is_null() {
+        return;
+    }
+    let opened = id.map(|id| Resource::new(Opened { cluster: cluster.clone(), access, id }));
+    // SAFETY: as above.
+    unsafe { marshal::put(out, opened.map_or(0, handle::insert)) };
+}

@@ -1,0 +1,325 @@
+//! Searches among what a resource depends on.
+//!
+//! All of them look at one moment of the group, in the order of the dependency expressions, of which every member counts, also one of an
+//! OR set. A search of the whole tree goes to the end of one branch before it begins the next, and looks at each resource once.
+
+use crate::boundary::{Fail, Win32Result};
+use crate::cluster::connection::connect;
+use crate::ffi::{handle, marshal};
+use crate::objects::resource_dependencies::{GroupResources, private_properties};
+use crate::properties::encoding;
+use crate::session::access::Access;
+use crate::session::{Cluster, ObjectHandle, Opened, Resource};
+use crate::sys::*;
+use client::{PropertyView, ResourceView};
+use model::{Subnet, Value, Win32Code, fold};
+use proto::command::value_from_wire;
+use resource_types::MOUNT_POINTS;
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+use std::sync::Arc;
+
+/// There is no such dependency, for callers that want its handle. The reference has ERROR_RESOURCE_NOT_PRESENT as another possibility.
+const NOT_FOUND: Fail = Fail(Win32Code::ERROR_RESOURCE_NOT_FOUND);
+/// The same for callers that want to know something of it.
+const NO_MORE_ITEMS: Fail = Fail(Win32Code::ERROR_NO_MORE_ITEMS);
+
+exported! {
+    /// The first resource of a type that `hself`, the handle of a resource, depends on directly.
+    fn ResUtilGetResourceDependency(hself: HANDLE, lpszresourcetype: PCWSTR) -> handle HRESOURCE {
+        open_by_type(&*handle::get(to_hresource(hself))?, lpszresourcetype, false, Access::FULL)
+    }
+
+    /// [`ResUtilGetResourceDependency`] with the access that is wanted.
+    fn ResUtilGetResourceDependencyEx(hself: HANDLE, lpszresourcetype: PCWSTR, dwdesiredaccess: u32) -> handle HRESOURCE {
+        open_by_type(&*handle::get(to_hresource(hself))?, lpszresourcetype, false, dwdesiredaccess)
+    }
+
+    /// [`ResUtilGetResourceDependency`], with `brecurse` of the whole tree.
+    fn ResUtilGetResourceDependencyByName(
+        hcluster: HCLUSTER,
+        hself: HANDLE,
+        lpszresourcetype: PCWSTR,
+        brecurse: BOOL,
+    ) -> handle HRESOURCE {
+        open_by_type(&*resource_of(hcluster, to_hresource(hself))?, lpszresourcetype, brecurse != 0, Access::FULL)
+    }
+
+    /// [`ResUtilGetResourceDependencyByName`] with the access that is wanted.
+    fn ResUtilGetResourceDependencyByNameEx(
+        hcluster: HCLUSTER,
+        hself: HANDLE,
+        lpszresourcetype: PCWSTR,
+        brecurse: BOOL,
+        dwdesiredaccess: u32,
+    ) -> handle HRESOURCE {
+        open_by_type(&*resource_of(hcluster, to_hresource(hself))?, lpszresourcetype, brecurse != 0, dwdesiredaccess)
+    }
+
+    /// The first resource of a class that `hself` depends on, with `brecurse` of the whole tree. The subclass 0 is any.
+    fn ResUtilGetResourceDependencyByClass(
+        hcluster: HCLUSTER,
+        hself: HANDLE,
+        prci: *mut CLUS_RESOURCE_CLASS_INFO,
+        brecurse: BOOL,
+    ) -> handle HRESOURCE {
+        open_by_class(&*resource_of(hcluster, to_hresource(hself))?, prci, brecurse != 0, Access::FULL)
+    }
+
+    /// [`ResUtilGetResourceDependencyByClass`] with the access that is wanted.
+    fn ResUtilGetResourceDependencyByClassEx(
+        hcluster: HCLUSTER,
+        hself: HANDLE,
+        prci: *mut CLUS_RESOURCE_CLASS_INFO,
+        brecurse: BOOL,
+        dwdesiredaccess: u32,
+    ) -> handle HRESOURCE {
+        open_by_class(&*resource_of(hcluster, to_hresource(hself))?, prci, brecurse != 0, dwdesiredaccess)
+    }
+
+    /// [`ResUtilGetResourceDependency`] of a resource of the local cluster, by its name.
+    fn ResUtilGetResourceNameDependency(lpszresourcename: PCWSTR, lpszresourcetype: PCWSTR) -> handle HRESOURCE {
+        open_by_type(&open_by_name(lpszresourcename)?, lpszresourcetype, false, Access::FULL)
+    }
+
+    /// [`ResUtilGetResourceNameDependency`] with the access that is wanted.
+    fn ResUtilGetResourceNameDependencyEx(
+        lpszresourcename: PCWSTR,
+        lpszresourcetype: PCWSTR,
+        dwdesiredaccess: u32,
+    ) -> handle HRESOURCE {
+        open_by_type(&open_by_name(lpszresourcename)?, lpszresourcetype, false, dwdesiredaccess)
+    }
+
+    /// Whether a resource is of a class. The subclass 0 is any.
+    fn ResUtilIsResourceClassEqual(prci: *mut CLUS_RESOURCE_CLASS_INFO, hresource: HRESOURCE) -> boolean BOOL {
+        let resource = handle::get::<Resource>(hresource)?;
+        let class = ResourceClass::read(prci)?;
+        let view = resource.query(async |client, id| client.resource(&id).await)?;
+        class.has_type(&resource.cluster, &view.type_name)
+    }
+}
+
+exported! {
+    /// Address, subnet mask and network of the first IP Address that the resource depends on directly. What is not set is that of the
+    /// cluster network which the address is in. Lengths count the terminator.
+    fn ResUtilGetResourceDependentIPAddressProps(
+        hresource: HRESOURCE,
+        pszaddress: PWSTR,
+        pcchaddress: *mut u32,
+        pszsubnetmask: PWSTR,
+        pcchsubnetmask: *mut u32,
+        psznetwork: PWSTR,
+        pcchnetwork: *mut u32,
+    ) -> code u32 {
+        let resource = handle::get::<Resource>(hresource)?;
+        if [pcchaddress, pcchsubnetmask, pcchnetwork].iter().any(|length| length.is_null()) {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        let address = marshal::read_str(CLUS_RESTYPE_NAME_IPADDR)?;
+        let found = find_provider(&resource, false, |provider| Ok(fold::equals(&provider.type_name, &address)))?;
+        let found = AddressSettings::read(&resource, &private_properties(&resource, &found.ok_or(NO_MORE_ITEMS)?)?)?;
+        marshal::write_strs([
+            (&found.address, pszaddress, pcchaddress),
+            (&found.mask, pszsubnetmask, pcchsubnetmask),
+            (&found.network, psznetwork, pcchnetwork),
+        ])
+    }
+
+    /// Where the first disk is mounted that the resource depends on directly, or its device. The length counts the terminator.
+    fn ResUtilFindDependentDiskResourceDriveLetter(
+        hcluster: HCLUSTER,
+        hresource: HRESOURCE,
+        pszdriveletter: PWSTR,
+        pcchdriveletter: *mut u32,
+    ) -> code u32 {
+        let resource = resource_of(hcluster, hresource)?;
+        if pcchdriveletter.is_null() {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        let storage = ResourceClass { class: CLUS_RESCLASS_STORAGE.cast_unsigned(), subclass: 0 };
+        let disk = find_provider(&resource, false, storage.matcher(&resource.cluster))?.ok_or(NO_MORE_ITEMS)?;
+        let properties = private_properties(&resource, &disk)?;
+        let path = encoding::find_string(&properties, DISK_PATH).or_else(|| mount_point(&properties));
+        let path = path.ok_or(NO_MORE_ITEMS)?;
+        marshal::write_strs([(&path, pszdriveletter, pcchdriveletter)])
+    }
+}
+
+/// The private property that has the path of a disk of other types than ours.
+const DISK_PATH: &str = "DiskPath";
+
+/// Where the first file system of a Physical Disk is mounted: `/srv/data`, or `2=/srv/log` with the number of its partition.
+fn mount_point(properties: &[PropertyView]) -> Option<String> {
+    let view = properties.iter().find(|view| view.name.eq_ignore_ascii_case(MOUNT_POINTS))?;
+    let Value::MultiSz(dirs) = value_from_wire(view.value.clone()?).ok()? else { return None };
+    let first = dirs.first()?;
+    Some(first[first.find('/')?..].trim().to_owned())
+}
+
+/// The handle of a resource, where WSFC declares one of the system's.
+fn to_hresource(object: HANDLE) -> HRESOURCE {
+    object.addr().cast_signed()
+}
+
+fn resource_of(cluster: HCLUSTER, resource: HRESOURCE) -> Win32Result<Arc<Resource>> {
+    let cluster = handle::get::<Cluster>(cluster)?;
+    let resource = handle::get::<Resource>(resource)?;
+    resource.cluster.check_same_connection(&cluster)?;
+    Ok(resource)
+}
+
+/// A resource of the local cluster.
+unsafe fn open_by_name(name: PCWSTR) -> Win32Result<Resource> {
+    // SAFETY: the caller's promise.
+    let name = unsafe { marshal::read_str(name) }?;
+    let cluster = connect(None)?;
+    let id = cluster.query(async |client| client.resource(&name).await)?.id;
+    Ok(Resource::new(Opened { cluster, access: Access::Read, id }))
+}
+
+/// The first of what a resource depends on that is meant.
+pub fn find_provider(
+    resource: &Resource,
+    recursive: bool,
+    mut is_match: impl FnMut(&ResourceView) -> Win32Result<bool>,
+) -> Win32Result<Option<ResourceView>> {
+    let all = GroupResources::load(resource)?;
+    for provider in all.providers(all.by_id(&resource.id)?, recursive)? {
+        if is_match(provider)? {
+            return Ok(Some(provider.clone()));
+        }
+    }
+    Ok(None)
+}
+
+/// A handle of what was found.
+fn open(
+    resource: &Resource,
+    recursive: bool,
+    desired: u32,
+    is_match: impl FnMut(&ResourceView) -> Win32Result<bool>,
+) -> Win32Result<HRESOURCE> {
+    let access = resource.cluster.grant(desired)?;
+    let id = find_provider(resource, recursive, is_match)?.ok_or(NOT_FOUND)?.id;
+    Ok(handle::insert(Resource::new(Opened { cluster: resource.cluster.clone(), access, id })))
+}
+
+unsafe fn open_by_type(resource: &Resource, name: PCWSTR, recursive: bool, desired: u32) -> Win32Result<HRESOURCE> {
+    // SAFETY: the caller's promise.
+    let name = unsafe { marshal::read_str(name) }?;
+    open(resource, recursive, desired, |provider| Ok(fold::equals(&provider.type_name, &name)))
+}
+
+unsafe fn open_by_class(
+    resource: &Resource,
+    class: *const CLUS_RESOURCE_CLASS_INFO,
+    recursive: bool,
+    desired: u32,
+) -> Win32Result<HRESOURCE> {
+    // SAFETY: the caller's promise.
+    let class = unsafe { ResourceClass::read(class) }?;
+    open(resource, recursive, desired, class.matcher(&resource.cluster))
+}
+
+/// CLUS_RESOURCE_CLASS_INFO
+#[derive(Clone, Copy)]
+pub struct ResourceClass {
+    pub class: u32,
+    /// 0 is any.
+    pub subclass: u32,
+}
+
+impl ResourceClass {
+    /// # Safety
+    /// Null, or it points at one.
+    unsafe fn read(info: *const CLUS_RESOURCE_CLASS_INFO) -> Win32Result<ResourceClass> {
+        if info.is_null() {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        // SAFETY: as above; any bits are good for every member of the unions.
+        unsafe {
+            let info = info.read().Anonymous.Anonymous;
+            Ok(ResourceClass { class: info.Anonymous.dw, subclass: info.SubClass })
+        }
+    }
+
+    fn has_type(self, cluster: &Cluster, type_name: &str) -> Win32Result<bool> {
+        let view = cluster.query(async |client| client.resource_type(type_name).await)?;
+        Ok(self.class == view.resource_class && (self.subclass == 0 || self.subclass == view.resource_subclass))
+    }
+
+    /// Whether resources are of it. The cluster is asked once for each of their types.
+    pub fn matcher(self, cluster: &Cluster) -> impl FnMut(&ResourceView) -> Win32Result<bool> {
+        let mut cache = BTreeMap::new();
+        move |resource| {
+            if let Some(result) = cache.get(&resource.type_name) {
+                return Ok(*result);
+            }
+            let result = self.has_type(cluster, &resource.type_name)?;
+            cache.insert(resource.type_name.clone(), result);
+            Ok(result)
+        }
+    }
+}
+
+/// What an IP Address serves, in the words of its properties.
+struct AddressSettings {
+    address: String,
+    mask: String,
+    network: String,
+}
+
+impl AddressSettings {
+    fn read(resource: &Resource, properties: &[PropertyView]) -> Win32Result<AddressSettings> {
+        let property = |name: &str| encoding::find_string(properties, name).unwrap_or_default();
+        let mut settings = AddressSettings {
+            address: property("Address"),
+            mask: property("SubnetMask"),
+            network: property("Network"),
+        };
+        if (settings.mask.is_empty() || settings.network.is_empty())
+            && let Ok(address) = settings.address.parse()
+        {
+            let networks = resource.query(async |client, _| client.networks().await)?;
+            let networks = networks.iter().map(|network| (&*network.name, &*network.subnets));
+            settings.complete(address, networks);
+        }
+        Ok(settings)
+    }
+
+    /// Takes what is not set from the network, by its name and subnets, that has the address.
+    fn complete<'a>(&mut self, address: IpAddr, networks: impl Iterator<Item = (&'a str, &'a [String])>) {
+        let subnets = networks.flat_map(|(name, subnets)| subnets.iter().map(move |subnet| (name, subnet)));
+        let mut subnets = subnets.filter_map(|(name, subnet)| Some((name, subnet.parse::<Subnet>().ok()?)));
+        if let Some((name, subnet)) = subnets.find(|(_, subnet)| subnet.contains(address)) {
+            if self.mask.is_empty() {
+                self.mask = subnet.mask().to_string();
+            }
+            if self.network.is_empty() {
+                name.clone_into(&mut self.network);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unset_address_settings_come_from_network() {
+        let subnets = [["10.0.0.0/24".to_owned()], ["10.0.1.0/20".to_owned()]];
+        let completed = |address: &str, mask: &str, network: &str| {
+            let mut settings = AddressSettings { address: address.into(), mask: mask.into(), network: network.into() };
+            let networks = ["Front", "Back"].into_iter().zip(subnets.iter().map(|subnets| &subnets[..]));
+            settings.complete(address.parse().expect("an address"), networks);
+            (settings.mask, settings.network)
+        };
+        let expect = |mask: &str, network: &str| (mask.to_owned(), network.to_owned());
+        assert_eq!(completed("10.0.0.7", "", ""), expect("255.255.255.0", "Front"));
+        assert_eq!(completed("10.0.2.7", "255.255.0.0", ""), expect("255.255.0.0", "Back"));
+        assert_eq!(completed("10.0.2.7", "", "eth0"), expect("255.255.240.0", "eth0"));
+        assert_eq!(completed("192.0.2.1", "", ""), expect("", ""));
+    }
+}

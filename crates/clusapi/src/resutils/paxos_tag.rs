@@ -1,0 +1,92 @@
+//! Version tags of the configuration of a cluster: which of two is newer.
+
+use crate::boundary::{Fail, Win32Result};
+use crate::sys::*;
+use model::Win32Code;
+
+exported! {
+    /// Whether two tags are the same.
+    fn ResUtilPaxosComparer(left: *const PaxosTagCStruct, right: *const PaxosTagCStruct) -> boolean BOOL {
+        Ok(Tag::read(left)? == Tag::read(right)?)
+    }
+
+    /// Whether the first is older than the second.
+    fn ResUtilLeftPaxosIsLessThanRight(left: *const PaxosTagCStruct, right: *const PaxosTagCStruct) -> boolean BOOL {
+        Ok(Tag::read(left)? < Tag::read(right)?)
+    }
+}
+
+/// What counts of a tag, in the order in which it counts: the epoch, and the sequence within it. Published is no more than that; the rest
+/// keeps two tags apart that are not the same.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+struct Tag {
+    epoch: i32,
+    epoch_ticks: u64,
+    sequence: i32,
+    next_epoch: i32,
+    next_epoch_ticks: u64,
+}
+
+impl Tag {
+    /// # Safety
+    /// Null, or it points at a tag.
+    unsafe fn read(tag: *const PaxosTagCStruct) -> Win32Result<Tag> {
+        if tag.is_null() {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        // SAFETY: as above.
+        let tag = unsafe { tag.read() };
+        Ok(Tag {
+            epoch: tag.Epoch_Value,
+            epoch_ticks: tag.Epoch_DateTime_ticks,
+            sequence: tag.Sequence,
+            next_epoch: tag.NextEpoch_Value,
+            next_epoch_ticks: tag.NextEpoch_DateTime_ticks,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn compare(left: &PaxosTagCStruct, right: &PaxosTagCStruct) -> [bool; 3] {
+        // SAFETY: they are tags.
+        unsafe {
+            [
+                ResUtilLeftPaxosIsLessThanRight(left, right) != 0,
+                ResUtilPaxosComparer(left, right) != 0,
+                ResUtilLeftPaxosIsLessThanRight(right, left) != 0,
+            ]
+        }
+    }
+
+    #[test]
+    fn epoch_outranks_sequence_and_padding_is_ignored() {
+        let tag = PaxosTagCStruct { Epoch_Value: 2, Sequence: 5, ..PaxosTagCStruct::default() };
+        let later = PaxosTagCStruct { Epoch_Value: 3, Sequence: 1, ..tag };
+        assert_eq!(compare(&tag, &later), [true, false, false]);
+        assert_eq!(compare(&tag, &PaxosTagCStruct { Sequence: 4, ..tag }), [false, false, true]);
+        let padded = PaxosTagCStruct { __padding__EpochVtable: 9, __padding__BoundrySequence: 9, ..tag };
+        assert_eq!(compare(&tag, &padded), [false, true, false]);
+    }
+
+    #[test]
+    fn tags_are_totally_ordered() {
+        let tag = PaxosTagCStruct::default();
+        for other in [
+            PaxosTagCStruct { Epoch_Value: 1, ..tag },
+            PaxosTagCStruct { Epoch_DateTime_ticks: 1, ..tag },
+            PaxosTagCStruct { Sequence: 1, ..tag },
+            PaxosTagCStruct { NextEpoch_Value: 1, ..tag },
+            PaxosTagCStruct { NextEpoch_DateTime_ticks: 1, ..tag },
+        ] {
+            assert_eq!(compare(&tag, &other), [true, false, false]);
+        }
+        // SAFETY: null, or a tag.
+        unsafe {
+            assert_eq!(ResUtilPaxosComparer(std::ptr::null(), std::ptr::null()), 0);
+            assert_eq!(ResUtilLeftPaxosIsLessThanRight(std::ptr::null(), &raw const tag), 0);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! Which rights a handle carries.
+
+use crate::boundary::{Fail, Win32Result};
+use crate::sys::{GENERIC_ALL, GENERIC_READ, MAXIMUM_ALLOWED};
+use client::Rights;
+use model::Win32Code;
+
+/// What may be done through a handle. The level of the object's handle counts, not that of the cluster's; and at each call, what the cluster's access
+/// list says then.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Access {
+    Read,
+    All,
+}
+
+impl Access {
+    /// What functions without "Ex" ask for.
+    pub const FULL: u32 = GENERIC_ALL;
+
+    /// The highest level for a caller with these rights; the service refuses callers without any.
+    pub fn highest(rights: Rights) -> Access {
+        if rights.contains(Rights::CHANGE) { Access::All } else { Access::Read }
+    }
+
+    pub fn mask(self) -> u32 {
+        match self {
+            Access::Read => GENERIC_READ,
+            Access::All => GENERIC_ALL,
+        }
+    }
+
+    /// For what changes something.
+    pub fn require_full(self) -> Win32Result<()> {
+        if self == Access::All { Ok(()) } else { Err(Fail(Win32Code::ERROR_ACCESS_DENIED)) }
+    }
+}
+
+/// What a program asks for when it opens something.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct DesiredAccess {
+    min: Access,
+    max: Access,
+}
+
+impl DesiredAccess {
+    /// Zero is undefined in WSFC, and refused here.
+    pub fn from_mask(desired: u32) -> Win32Result<DesiredAccess> {
+        const KNOWN: u32 = GENERIC_ALL | GENERIC_READ | MAXIMUM_ALLOWED;
+        if desired == 0 || desired & !KNOWN != 0 {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        let min = if desired & GENERIC_ALL == 0 { Access::Read } else { Access::All };
+        let max = if desired & (GENERIC_ALL | MAXIMUM_ALLOWED) == 0 { Access::Read } else { Access::All };
+        Ok(DesiredAccess { min, max })
+    }
+
+    /// What of it who may do so much is granted. Refuses ERROR_ACCESS_DENIED when that is not enough.
+    pub fn granted_to(self, max_access: Access) -> Win32Result<Access> {
+        let granted = self.max.min(max_access);
+        if granted < self.min { Err(Fail(Win32Code::ERROR_ACCESS_DENIED)) } else { Ok(granted) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn granted(desired: u32, max_access: Access) -> Win32Result<Access> {
+        DesiredAccess::from_mask(desired)?.granted_to(max_access)
+    }
+
+    #[test]
+    fn granted_access_is_limited_by_caller_rights() {
+        const DENIED: Win32Result<Access> = Err(Fail(Win32Code::ERROR_ACCESS_DENIED));
+        for (desired, to_a_reader, to_an_administrator) in [
+            (GENERIC_READ, Ok(Access::Read), Ok(Access::Read)),
+            (GENERIC_ALL, DENIED, Ok(Access::All)),
+            (MAXIMUM_ALLOWED, Ok(Access::Read), Ok(Access::All)),
+            (GENERIC_ALL | GENERIC_READ, DENIED, Ok(Access::All)),
+            (MAXIMUM_ALLOWED | GENERIC_ALL, DENIED, Ok(Access::All)),
+        ] {
+            assert_eq!(granted(desired, Access::Read), to_a_reader, "{desired:#x}");
+            assert_eq!(granted(desired, Access::All), to_an_administrator, "{desired:#x}");
+        }
+        for bad in [0, 1, GENERIC_ALL | 1] {
+            assert_eq!(granted(bad, Access::All), Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)));
+        }
+        assert_eq!(Access::Read.require_full(), Err(Fail(Win32Code::ERROR_ACCESS_DENIED)));
+        assert_eq!(Access::highest(Rights::READ), Access::Read);
+        assert_eq!(Access::highest(Rights::ALL), Access::All);
+    }
+}

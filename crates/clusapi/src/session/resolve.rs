@@ -1,0 +1,95 @@
+//! Which cluster a program means by a name.
+
+use client::{Client, Consistency, Endpoint};
+use model::{Refusal, Win32Code, fold};
+use std::net::{IpAddr, ToSocketAddrs};
+
+/// Where a service listens for clients of other machines.
+const CLIENT_PORT: u16 = 3344;
+
+/// A path, an address or a name that is written down; the name of the local cluster, or name or address of one of its nodes; the same of a cluster that is
+/// written down; or a machine.
+pub async fn connect_to(name: &str) -> Result<Client, Refusal> {
+    let refusal = match Endpoint::parse(name) {
+        Ok(endpoint) => return Client::connect(&endpoint).await,
+        Err(refusal) if refusal.code == Win32Code::ERROR_INVALID_NAME => return Err(refusal),
+        Err(refusal) => refusal,
+    };
+    let addresses = resolve(name);
+    if let Ok(local) = Client::connect(&Endpoint::meant()?).await
+        && matches_cluster(&local, name, &addresses).await
+    {
+        return Ok(local);
+    }
+    let is_match = |host: &str| matches_host(host, name, &addresses);
+    for endpoint in Endpoint::written_down(|cluster| same_host_name(cluster, name), is_match)? {
+        if let Ok(client) = Client::connect(&endpoint).await {
+            return Ok(client);
+        }
+    }
+    Client::connect(&Endpoint::tcp(format!("{name}:{CLIENT_PORT}"))).await.map_err(|_| refusal)
+}
+
+/// Whether the cluster or one of its nodes is meant, as far as the service that answers knows them.
+async fn matches_cluster(client: &Client, name: &str, addresses: &[IpAddr]) -> bool {
+    let client = client.clone().with_consistency(Consistency::Local);
+    if client.cluster().await.is_ok_and(|cluster| same_host_name(&cluster.name, name)) {
+        return true;
+    }
+    let nodes = client.nodes().await.unwrap_or_default();
+    nodes.iter().any(|node| same_host_name(&node.name, name) || matches_host(host_of(&node.address), name, addresses))
+}
+
+/// Names on the network may be said with their domain or without it.
+fn same_host_name(one: &str, other: &str) -> bool {
+    let [short, long] = if one.len() < other.len() { [one, other] } else { [other, one] };
+    let is_short = long.get(short.len()..).is_some_and(|rest| rest.starts_with('.')) && !short.contains('.');
+    let is_number = long.parse::<IpAddr>().is_ok();
+    fold::equals(one, other) || is_short && !is_number && fold::equals(short, &long[..short.len()])
+}
+
+fn matches_host(host: &str, name: &str, addresses: &[IpAddr]) -> bool {
+    host.parse().map_or_else(|_| same_host_name(host, name), |address| addresses.contains(&address))
+}
+
+/// Of `host:port`, or of an address alone.
+fn host_of(address: &str) -> &str {
+    match address.parse::<IpAddr>() {
+        Ok(_) => address,
+        Err(_) => address.rsplit_once(':').map_or(address, |(host, _)| host).trim_matches(['[', ']']),
+    }
+}
+
+/// None when the name is unknown, here and to the name servers.
+fn resolve(name: &str) -> Vec<IpAddr> {
+    let found = (name, 0).to_socket_addrs().map(|found| found.map(|address| address.ip()).collect());
+    found.unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_match_with_or_without_domain() {
+        for (one, other) in
+            [("lab", "LAB"), ("lab", "Lab.example.org"), ("n1.example.org", "n1"), ("10.0.0.1", "10.0.0.1")]
+        {
+            assert!(same_host_name(one, other) && same_host_name(other, one), "{one} {other}");
+        }
+        for (one, other) in
+            [("lab", "lab2"), ("10", "10.0.0.1"), ("n1.a.org", "n1.b.org"), ("n1.a", "n1.a.org"), ("", "a")]
+        {
+            assert!(!same_host_name(one, other) && !same_host_name(other, one), "{one} {other}");
+        }
+    }
+
+    #[test]
+    fn host_matches_by_address() {
+        let addresses = ["10.0.0.7".parse().expect("an address"), "::1".parse().expect("an address")];
+        for host in ["10.0.0.7:3343", "[::1]:3343", "::1", "10.0.0.7", "db.example.org:3343"] {
+            assert!(matches_host(host_of(host), "db", &addresses), "{host}");
+        }
+        assert!(!matches_host(host_of("10.0.0.8:3343"), "db", &addresses));
+    }
+}

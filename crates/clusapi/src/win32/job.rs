@@ -1,0 +1,87 @@
+//! Jobs: processes that end together. Each is ended with its process group, so what it has started ends too, unless it shares the console of this
+//! process ([`crate::win32::create_process`]).
+
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::handle;
+use crate::sys::*;
+use crate::win32::child_process::{self, Child};
+use core::ffi::c_void;
+use model::Win32Code;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// JobObjectBasicLimitInformation, and its longer form, which begins with it.
+const LIMIT_CLASSES: [i32; 2] = [2, 9];
+/// Where the flags are in both, behind two times.
+const FLAGS_OFFSET: usize = 16;
+const KILL_ON_JOB_CLOSE: u32 = 0x2000;
+/// JOB_OBJECT_LIMIT_DIE_ON_UNHANDLED_EXCEPTION, BREAKAWAY_OK and SILENT_BREAKAWAY_OK: so it is here anyway.
+const IMPLIED_FLAGS: u32 = 0x1C00;
+
+exported! {
+    /// Jobs have no names here: one with a name is ERROR_CALL_NOT_IMPLEMENTED.
+    fn quorate_CreateJobObjectW(_attributes: *const SECURITY_ATTRIBUTES, name: PCWSTR) -> key HANDLE {
+        if !name.is_null() {
+            return Err(Fail(Win32Code::ERROR_CALL_NOT_IMPLEMENTED));
+        }
+        Ok(handle::insert(Job::default()))
+    }
+
+    fn quorate_AssignProcessToJobObject(job: HANDLE, process: HANDLE) -> boolean BOOL {
+        let (job, child) = (get(job)?, child_process::get(process)?);
+        child.lead_group();
+        job.members().push(child);
+        Ok(true)
+    }
+
+    fn quorate_TerminateJobObject(job: HANDLE, code: u32) -> boolean BOOL {
+        get(job)?.kill(code);
+        Ok(true)
+    }
+
+    /// Of all limits there is the one that the processes end with the last handle of the job.
+    fn quorate_SetInformationJobObject(job: HANDLE, class: i32, information: *const c_void, size: u32) -> boolean BOOL {
+        let job = get(job)?;
+        if !LIMIT_CLASSES.contains(&class) {
+            return Err(Fail(Win32Code::ERROR_NOT_SUPPORTED));
+        }
+        if information.is_null() || (size as usize) < FLAGS_OFFSET + size_of::<u32>() {
+            return Err(Fail(Win32Code::ERROR_BAD_LENGTH));
+        }
+        let flags = information.byte_add(FLAGS_OFFSET).cast::<u32>().read_unaligned();
+        if flags & !(KILL_ON_JOB_CLOSE | IMPLIED_FLAGS) != 0 {
+            return Err(Fail(Win32Code::ERROR_NOT_SUPPORTED));
+        }
+        job.kill_on_close.store(flags & KILL_ON_JOB_CLOSE != 0, Ordering::SeqCst);
+        Ok(true)
+    }
+}
+
+#[derive(Default)]
+pub struct Job {
+    members: Mutex<Vec<Arc<Child>>>,
+    kill_on_close: AtomicBool,
+}
+
+fn get(job: HANDLE) -> Win32Result<Arc<Job>> {
+    handle::get(job.addr().cast_signed())
+}
+
+impl Job {
+    /// No change of them can be half done when a thread panics.
+    fn members(&self) -> std::sync::MutexGuard<'_, Vec<Arc<Child>>> {
+        self.members.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn kill(&self, code: u32) {
+        self.members().iter().for_each(|child| child.kill_all(code));
+    }
+}
+
+impl Drop for Job {
+    fn drop(&mut self) {
+        if self.kill_on_close.load(Ordering::SeqCst) {
+            self.kill(0);
+        }
+    }
+}

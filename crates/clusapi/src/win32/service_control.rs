@@ -1,0 +1,152 @@
+//! The service manager of Windows, as libraries for resource types ask it that run a service: what it has are the services of systemd on this
+//! machine. The functions of resutils for that are in [`crate::resutils::system_service`].
+
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::{handle, marshal};
+use crate::resutils::system_service::{ServiceHandle, new_handle, raw_handle, wait};
+use crate::sys::*;
+use model::{Win32Code, fold};
+use systemd::{ActiveState, Service, Systemd};
+
+const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
+const NOT_ACTIVE: Fail = Fail(Win32Code::ERROR_SERVICE_NOT_ACTIVE);
+
+/// SERVICE_WIN32_OWN_PROCESS
+const OWN_PROCESS: u32 = 0x10;
+const SERVICE_ACCEPT_STOP: u32 = 1;
+const SERVICE_CONTROL_STOP: u32 = 1;
+const SERVICE_CONTROL_INTERROGATE: u32 = 4;
+/// SC_STATUS_PROCESS_INFO, the only level that there is.
+const PROCESS_INFO: i32 = 0;
+
+/// What the handle of the service manager leads to.
+pub struct ScmHandle(Systemd);
+
+/// SERVICE_STATUS.
+#[repr(C)]
+pub struct ServiceStatus {
+    kind: u32,
+    state: u32,
+    accepted: u32,
+    exit_code: u32,
+    own_exit_code: u32,
+    check_point: u32,
+    wait_hint: u32,
+}
+
+/// SERVICE_STATUS_PROCESS.
+#[repr(C)]
+pub struct ServiceStatusProcess {
+    status: ServiceStatus,
+    process: u32,
+    flags: u32,
+}
+
+exported! {
+    /// That of this machine: another one is RPC_S_SERVER_UNAVAILABLE. A handle may do what this user may, whatever is asked for.
+    fn quorate_OpenSCManagerW(machine: PCWSTR, _database: PCWSTR, _access: u32) -> key SC_HANDLE {
+        let machine = marshal::read_opt_str(machine)?.unwrap_or_default();
+        if !is_local_machine(machine.trim_start_matches('\\')) {
+            return Err(Fail(Win32Code::RPC_S_SERVER_UNAVAILABLE));
+        }
+        Ok(handle::insert(ScmHandle(wait(Systemd::connect())?)))
+    }
+
+    fn quorate_OpenServiceW(manager: SC_HANDLE, name: PCWSTR, _access: u32) -> key SC_HANDLE {
+        let manager = handle::get::<ScmHandle>(raw_handle(manager))?;
+        let name = marshal::read_str(name)?;
+        wait(manager.0.service(&name)).map(|service| raw_handle(new_handle(service)))
+    }
+
+    /// Ends when it runs. Services of systemd take no arguments: with some it is ERROR_NOT_SUPPORTED.
+    fn quorate_StartServiceW(service: SC_HANDLE, count: u32, _arguments: *const PCWSTR) -> boolean BOOL {
+        let service = handle::get::<ServiceHandle>(raw_handle(service))?;
+        if count > 0 {
+            return Err(Fail(Win32Code::ERROR_NOT_SUPPORTED));
+        }
+        if wait(service.0.active_state())?.is_running() {
+            return Err(Fail(Win32Code::ERROR_SERVICE_ALREADY_RUNNING));
+        }
+        wait(service.0.start()).map(|()| true)
+    }
+
+    /// Stops it, and ends when nothing of it runs; or only tells its state. Any other control is ERROR_INVALID_SERVICE_CONTROL.
+    fn quorate_ControlService(service: SC_HANDLE, control: u32, place: *mut ServiceStatus) -> boolean BOOL {
+        let service = handle::get::<ServiceHandle>(raw_handle(service))?;
+        if ![SERVICE_CONTROL_STOP, SERVICE_CONTROL_INTERROGATE].contains(&control) {
+            return Err(Fail(Win32Code::ERROR_INVALID_SERVICE_CONTROL));
+        }
+        let before = wait(service.0.active_state())?;
+        if control == SERVICE_CONTROL_STOP && !before.is_stopped() {
+            wait(service.0.stop())?;
+        }
+        marshal::put_required(place, status(wait(service.0.active_state())?))?;
+        if before.is_stopped() { Err(NOT_ACTIVE) } else { Ok(true) }
+    }
+
+    fn quorate_QueryServiceStatus(service: SC_HANDLE, place: *mut ServiceStatus) -> boolean BOOL {
+        let service = handle::get::<ServiceHandle>(raw_handle(service))?;
+        marshal::put_required(place, status(wait(service.0.active_state())?))?;
+        Ok(true)
+    }
+
+    /// With the number of its main process.
+    fn quorate_QueryServiceStatusEx(
+        service: SC_HANDLE,
+        level: i32,
+        place: *mut u8,
+        size: u32,
+        needed: *mut u32,
+    ) -> boolean BOOL {
+        let service = handle::get::<ServiceHandle>(raw_handle(service))?;
+        if level != PROCESS_INFO {
+            return Err(Fail(Win32Code::ERROR_INVALID_LEVEL));
+        }
+        let required = size_of::<ServiceStatusProcess>() as u32;
+        marshal::put_required(needed, required)?;
+        if size < required {
+            return Err(Fail(Win32Code::ERROR_INSUFFICIENT_BUFFER));
+        }
+        if place.is_null() {
+            return Err(INVALID);
+        }
+        place.cast::<ServiceStatusProcess>().write_unaligned(status_with_process(&service.0)?);
+        Ok(true)
+    }
+}
+
+/// A handle of the manager, or null, which stands for that of this machine.
+pub fn check(manager: SC_HANDLE) -> Win32Result<()> {
+    match raw_handle(manager) {
+        0 => Ok(()),
+        manager => handle::get::<ScmHandle>(manager).map(drop),
+    }
+}
+
+fn is_local_machine(machine: &str) -> bool {
+    let host = rustix::system::uname();
+    let host = host.nodename().to_string_lossy();
+    let label = |name: &str| name.split('.').next().unwrap_or_default().to_owned();
+    machine.is_empty()
+        || machine == "."
+        || fold::equals(machine, "localhost")
+        || fold::equals(&label(machine), &label(&host))
+}
+
+fn status_with_process(service: &Service) -> Win32Result<ServiceStatusProcess> {
+    let (activity, process) = wait(async { Ok((service.active_state().await?, service.main_pid().await?)) })?;
+    Ok(ServiceStatusProcess { status: status(activity), process: process.unwrap_or(0), flags: 0 })
+}
+
+fn status(activity: ActiveState) -> ServiceStatus {
+    // SERVICE_STOPPED and so on.
+    let state = match activity {
+        ActiveState::Inactive | ActiveState::Failed => 1,
+        ActiveState::Starting => 2,
+        ActiveState::Stopping => 3,
+        ActiveState::Active => 4,
+    };
+    let exit_code = if activity == ActiveState::Failed { Win32Code::ERROR_PROCESS_ABORTED.number() } else { 0 };
+    let accepted = if activity == ActiveState::Active { SERVICE_ACCEPT_STOP } else { 0 };
+    ServiceStatus { kind: OWN_PROCESS, state, accepted, exit_code, own_exit_code: 0, check_point: 0, wait_hint: 0 }
+}

@@ -1,0 +1,318 @@
+//! What calls back: timers of timer queues, and waits that are registered for an object. Each is a thread that sleeps until then, so a callback may
+//! take its time; it may not end its thread.
+
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::handle;
+use crate::ffi::marshal;
+use crate::sys::*;
+use crate::win32::event::Event;
+use crate::win32::thread::{Routine, Thread};
+use crate::win32::wait::{Waitable, timeout, wait_for_any};
+use core::ffi::c_void;
+use model::Win32Code;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+/// Parameter, and whether the time was over before an object was signalled.
+type Callback = unsafe extern "C-unwind" fn(*mut c_void, u8);
+
+const WT_EXECUTEONLYONCE: u32 = 8;
+/// Given instead of an event: the caller waits until no callback runs any more.
+const WAIT_FOR_CALLBACKS: isize = -1;
+const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
+
+exported! {
+    fn quorate_CreateTimerQueue() -> key HANDLE {
+        Ok(handle::insert(TimerQueue::default()))
+    }
+
+    /// Calls after so many milliseconds, and then after every period; without one, once. A null queue is that of the process.
+    fn quorate_CreateTimerQueueTimer(
+        place: *mut HANDLE,
+        queue: HANDLE,
+        callback: Option<Callback>,
+        parameter: *mut c_void,
+        due: u32,
+        period: u32,
+        _flags: u32,
+    ) -> boolean BOOL {
+        let queue = if queue.is_null() { None } else { Some(handle::get::<TimerQueue>(raw_handle(queue))?) };
+        let schedule = Schedule { next: due_time(due), period: repeat_period(period), ..Schedule::default() };
+        let timer = start_watch(place, schedule, None, callback, parameter)?;
+        if let Some(queue) = queue {
+            lock(&queue.0).push(timer);
+        }
+        Ok(true)
+    }
+
+    fn quorate_ChangeTimerQueueTimer(_queue: HANDLE, timer: HANDLE, due: u32, period: u32) -> boolean BOOL {
+        handle::get::<Watch>(raw_handle(timer))?.change(|schedule| {
+            schedule.next = due_time(due);
+            schedule.period = repeat_period(period);
+        });
+        Ok(true)
+    }
+
+    /// Null does not wait: ERROR_IO_PENDING while the callback is still at work. An event is set when it has returned; INVALID_HANDLE_VALUE waits
+    /// for that.
+    fn quorate_DeleteTimerQueueTimer(_queue: HANDLE, timer: HANDLE, completion: HANDLE) -> boolean BOOL {
+        cancel(&[handle::remove(raw_handle(timer))?], completion)
+    }
+
+    /// The queue, and all its timers.
+    fn quorate_DeleteTimerQueueEx(queue: HANDLE, completion: HANDLE) -> boolean BOOL {
+        let queue = handle::remove::<TimerQueue>(raw_handle(queue))?;
+        // Some may have been deleted already.
+        let timers: Vec<Arc<Watch>> = lock(&queue.0).drain(..).filter_map(|timer| handle::remove(timer).ok()).collect();
+        cancel(&timers, completion)
+    }
+
+    /// Calls when the object is signalled, or after so many milliseconds without that; again and again, or once.
+    fn quorate_RegisterWaitForSingleObject(
+        place: *mut HANDLE,
+        object: HANDLE,
+        callback: Option<Callback>,
+        parameter: *mut c_void,
+        milliseconds: u32,
+        flags: u32,
+    ) -> boolean BOOL {
+        let period = timeout(milliseconds);
+        let next = period.map(|period| Instant::now() + period);
+        let schedule = Schedule { next, period, is_once: flags & WT_EXECUTEONLYONCE != 0, ..Schedule::default() };
+        start_watch(place, schedule, Some(Waitable::from_handle(object)?), callback, parameter)?;
+        Ok(true)
+    }
+
+    /// As [`quorate_DeleteTimerQueueTimer`].
+    fn quorate_UnregisterWaitEx(wait: HANDLE, completion: HANDLE) -> boolean BOOL {
+        cancel(&[handle::remove(raw_handle(wait))?], completion)
+    }
+}
+
+fn raw_handle(handle: HANDLE) -> isize {
+    handle.addr().cast_signed()
+}
+
+fn due_time(milliseconds: u32) -> Option<Instant> {
+    timeout(milliseconds).map(|due| Instant::now() + due)
+}
+
+/// 0 is never again.
+fn repeat_period(milliseconds: u32) -> Option<Duration> {
+    timeout(milliseconds).filter(|period| !period.is_zero())
+}
+
+/// The handles of its timers.
+#[derive(Default)]
+struct TimerQueue(Mutex<Vec<isize>>);
+
+/// What a handle of a timer, or of a registered wait, leads to.
+struct Watch {
+    thread: Arc<Thread>,
+    schedule: Mutex<Schedule>,
+    /// The plan is another one.
+    changed: Arc<Event>,
+}
+
+#[derive(Default)]
+struct Schedule {
+    next: Option<Instant>,
+    period: Option<Duration>,
+    is_once: bool,
+    /// It was called once.
+    has_fired: bool,
+    is_calling: bool,
+    is_cancelled: bool,
+    /// Dropped when nothing is called any more.
+    done: Option<Arc<CompletionGuard>>,
+}
+
+/// Sets an event when the last one has dropped it.
+struct CompletionGuard(Arc<Event>);
+
+impl Drop for CompletionGuard {
+    fn drop(&mut self) {
+        self.0.flag.set();
+    }
+}
+
+/// No change here can be half done when a thread panics.
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// What the thread takes with it.
+struct ThreadArgs {
+    watch: Arc<Watch>,
+    object: Option<Waitable>,
+    callback: Callback,
+    parameter: *mut c_void,
+}
+
+/// The handle, which the caller has before anything is called.
+///
+/// # Safety
+/// Null or a place for a handle; the callback takes the parameter, on another thread.
+unsafe fn start_watch(
+    out: *mut HANDLE,
+    schedule: Schedule,
+    object: Option<Waitable>,
+    callback: Option<Callback>,
+    parameter: *mut c_void,
+) -> Win32Result<isize> {
+    let callback = callback.ok_or(INVALID)?;
+    let thread = Arc::new(Thread::new()?);
+    let changed = Arc::new(Event::new(false)?);
+    let watch = Arc::new(Watch { thread: Arc::clone(&thread), schedule: Mutex::new(schedule), changed });
+    let handle = handle::insert_shared(Arc::clone(&watch));
+    let args = Box::into_raw(Box::new(ThreadArgs { watch, object, callback, parameter }));
+    // SAFETY: as above; `run` takes what it is given.
+    let started = unsafe {
+        marshal::put_required(out, std::ptr::without_provenance_mut(handle.cast_unsigned()))
+            .and_then(|()| thread.start(Routine::Plain(run, args.cast()), 0))
+    };
+    if let Err(fail) = started {
+        // SAFETY: nobody has taken it.
+        drop(unsafe { Box::from_raw(args) });
+        let _: Win32Result<Arc<Watch>> = handle::remove(handle);
+        return Err(fail);
+    }
+    Ok(handle)
+}
+
+unsafe extern "C-unwind" fn run(args: *mut c_void) -> u32 {
+    // SAFETY: it is what `begin` gave.
+    let ThreadArgs { watch, object, callback, parameter } = *unsafe { Box::from_raw(args.cast::<ThreadArgs>()) };
+    let objects: Vec<Waitable> = [Waitable::Event(Arc::clone(&watch.changed))].into_iter().chain(object).collect();
+    while let Some(timer_fired) = watch.next(&objects) {
+        // SAFETY: as was promised when it was registered.
+        unsafe { callback(parameter, timer_fired.into()) };
+        lock(&watch.schedule).is_calling = false;
+    }
+    drop(lock(&watch.schedule).done.take());
+    0
+}
+
+/// As the functions that end something say it.
+fn cancel(watches: &[Arc<Watch>], completion: HANDLE) -> Win32Result<bool> {
+    let done = match raw_handle(completion) {
+        0 | WAIT_FOR_CALLBACKS => None,
+        event => Some(Arc::new(CompletionGuard(handle::get(event)?))),
+    };
+    let mut is_calling = false;
+    for watch in watches {
+        is_calling |= watch.cancel(done.clone());
+    }
+    match raw_handle(completion) {
+        WAIT_FOR_CALLBACKS => watches.iter().try_for_each(|watch| watch.thread.wait(None).map(drop))?,
+        0 if is_calling => return Err(Fail(Win32Code::ERROR_IO_PENDING)),
+        _ => {}
+    }
+    Ok(true)
+}
+
+impl Watch {
+    fn change(&self, change: impl FnOnce(&mut Schedule)) {
+        change(&mut lock(&self.schedule));
+        self.changed.flag.set();
+    }
+
+    /// Whether the callback is at work.
+    fn cancel(&self, done: Option<Arc<CompletionGuard>>) -> bool {
+        let mut is_calling = false;
+        self.change(|schedule| {
+            schedule.is_cancelled = true;
+            schedule.done = done;
+            is_calling = schedule.is_calling;
+        });
+        is_calling
+    }
+
+    /// Waits until something is to be called, and says whether it was the time; `None` when it is over. The first object says that the plan is
+    /// another.
+    fn next(&self, objects: &[Waitable]) -> Option<bool> {
+        loop {
+            let (next, watched) = {
+                let schedule = lock(&self.schedule);
+                if schedule.is_cancelled {
+                    return None;
+                }
+                (schedule.next, if schedule.has_fired { &objects[..1] } else { objects })
+            };
+            let left = next.map(|next| next.saturating_duration_since(Instant::now()));
+            let signalled = wait_for_any(watched, left).ok()?;
+            let mut schedule = lock(&self.schedule);
+            let timer_fired = signalled.is_none() && schedule.next.is_some_and(|next| next <= Instant::now());
+            if schedule.is_cancelled || (!timer_fired && signalled.is_none_or(|index| index == 0)) {
+                continue;
+            }
+            schedule.next = schedule.period.filter(|_| !schedule.is_once).map(|period| Instant::now() + period);
+            schedule.has_fired = schedule.is_once;
+            schedule.is_calling = true;
+            return Some(timer_fired);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::boundary::last_error;
+    use crate::win32::event::{quorate_CreateEventW, quorate_SetEvent};
+    use crate::win32::wait::{quorate_CloseHandle, quorate_WaitForSingleObject};
+    use std::ptr::{null, null_mut};
+    use std::sync::mpsc::{Sender, channel};
+
+    const TIMEOUT: Duration = Duration::from_secs(20);
+
+    unsafe extern "C-unwind" fn send_fired(parameter: *mut c_void, timer_fired: u8) {
+        // SAFETY: it is what the tests below give.
+        let _ = unsafe { &*parameter.cast::<Sender<u8>>() }.send(timer_fired);
+    }
+
+    #[test]
+    fn timer_fires_periodically_until_deleted() {
+        let (sender, receiver) = channel::<u8>();
+        let (parameter, mut timer) = ((&raw const sender).cast_mut().cast(), null_mut());
+        // SAFETY: the sender lives until the timer has ended.
+        unsafe {
+            let queue = quorate_CreateTimerQueue();
+            let created = quorate_CreateTimerQueueTimer(&raw mut timer, queue, Some(send_fired), parameter, 1, 2, 0);
+            assert_eq!(
+                (created, [receiver.recv_timeout(TIMEOUT), receiver.recv_timeout(TIMEOUT)]),
+                (1, [Ok(1), Ok(1)])
+            );
+            assert_eq!(quorate_ChangeTimerQueueTimer(queue, timer, u32::MAX, 0), 1);
+            assert_eq!(quorate_ChangeTimerQueueTimer(queue, timer, 0, 0), 1);
+            assert_eq!(receiver.recv_timeout(TIMEOUT), Ok(1));
+            assert_eq!(quorate_DeleteTimerQueueEx(queue, std::ptr::without_provenance_mut(usize::MAX)), 1);
+            assert_eq!((quorate_DeleteTimerQueueTimer(queue, timer, null_mut()), last_error()), (0, 6));
+            assert_eq!(quorate_CreateTimerQueueTimer(&raw mut timer, null_mut(), None, parameter, 1, 0, 0), 0);
+        }
+    }
+
+    #[test]
+    fn registered_wait_fires_when_signalled() {
+        let (sender, receiver) = channel::<u8>();
+        let (parameter, mut wait) = ((&raw const sender).cast_mut().cast(), null_mut());
+        // SAFETY: as above.
+        unsafe {
+            let (event, done) =
+                (quorate_CreateEventW(null(), 0, 0, null()), quorate_CreateEventW(null(), 1, 0, null()));
+            let register = |place, milliseconds, flags| {
+                quorate_RegisterWaitForSingleObject(place, event, Some(send_fired), parameter, milliseconds, flags)
+            };
+            assert_eq!(register(&raw mut wait, INFINITE, 0), 1);
+            for _ in 0..2 {
+                quorate_SetEvent(event);
+                assert_eq!(receiver.recv_timeout(TIMEOUT), Ok(0));
+            }
+            assert_eq!(quorate_UnregisterWaitEx(wait, done), 1);
+            assert_eq!(quorate_WaitForSingleObject(done, INFINITE), 0);
+            assert_eq!((register(&raw mut wait, 1, WT_EXECUTEONLYONCE), receiver.recv_timeout(TIMEOUT)), (1, Ok(1)));
+            assert_eq!(quorate_UnregisterWaitEx(wait, std::ptr::without_provenance_mut(usize::MAX)), 1);
+            assert!(receiver.try_recv().is_err(), "once");
+            assert_eq!([event, done].map(|event| quorate_CloseHandle(event)), [1, 1]);
+        }
+    }
+}

@@ -1,0 +1,261 @@
+//! Waiting for objects of the system's kind: events, semaphores, threads, processes, and the events of notification ports.
+
+use crate::boundary::{Fail, Win32Result};
+use crate::ffi::handle;
+use crate::notify::PortSignal;
+use crate::sys::*;
+use crate::win32::child_process::Child;
+use crate::win32::event::Event;
+use crate::win32::file::File;
+use crate::win32::job::Job;
+use crate::win32::semaphore::Semaphore;
+use crate::win32::thread::Thread;
+use model::Win32Code;
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use rustix::io::Errno;
+use std::any::Any;
+use std::os::fd::{AsRawFd, BorrowedFd};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+const _: CloseHandle = quorate_CloseHandle;
+const _: WaitForSingleObject = quorate_WaitForSingleObject;
+const _: WaitForMultipleObjects = quorate_WaitForMultipleObjects;
+
+/// How many objects can be waited for at once (MAXIMUM_WAIT_OBJECTS).
+const MAXIMUM_WAIT_OBJECTS: u32 = 64;
+
+exported! {
+    /// Closes a handle of the system's kind. The event of a port is the port's, and a thread or a process goes on.
+    fn quorate_CloseHandle(object: HANDLE) -> boolean BOOL {
+        let number = object.addr().cast_signed();
+        let closed = CLOSERS.iter().any(|close| close(number));
+        if closed { Ok(true) } else { Err(Fail(Win32Code::ERROR_INVALID_HANDLE)) }
+    }
+
+    /// Waits until an event is set, a port has one, a semaphore lets in, or a thread or process has ended: WAIT_OBJECT_0, WAIT_TIMEOUT, or WAIT_FAILED and the last error.
+    fn quorate_WaitForSingleObject(object: HANDLE, milliseconds: u32) -> number WAIT_EVENT {
+        let is_signalled = wait_for_any(&[Waitable::from_handle(object)?], timeout(milliseconds))?.is_some();
+        Ok(if is_signalled { WAIT_OBJECT_0 } else { WAIT_TIMEOUT })
+    }
+
+    /// [`quorate_WaitForSingleObject`] for the first of several, whose place is added to WAIT_OBJECT_0, or for all of them.
+    fn quorate_WaitForMultipleObjects(
+        count: u32,
+        objects: *const HANDLE,
+        for_all: BOOL,
+        milliseconds: u32,
+    ) -> number WAIT_EVENT {
+        if objects.is_null() || count == 0 || count > MAXIMUM_WAIT_OBJECTS {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        let handles = std::slice::from_raw_parts(objects, count as usize);
+        let objects = handles.iter().map(|object| Waitable::from_handle(*object)).collect::<Win32Result<Vec<_>>>()?;
+        if for_all == 0 {
+            let first = wait_for_any(&objects, timeout(milliseconds))?;
+            return Ok(first.map_or(WAIT_TIMEOUT, |index| WAIT_OBJECT_0 + index as u32));
+        }
+        if handles.iter().enumerate().any(|(index, object)| handles[..index].contains(object)) {
+            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        }
+        Ok(if wait_for_all(&objects, timeout(milliseconds))? { WAIT_OBJECT_0 } else { WAIT_TIMEOUT })
+    }
+}
+
+/// The file descriptor behind an object that can be waited for, for epoll and the like; -1 for another handle. It is the object's: readable
+/// while there is something, never to be read or closed.
+#[unsafe(no_mangle)]
+pub unsafe extern "system" fn quorate_EventDescriptor(object: HANDLE) -> core::ffi::c_int {
+    Waitable::from_handle(object).map_or(-1, |object| object.fd().as_raw_fd())
+}
+
+/// One for each kind that CloseHandle closes.
+const CLOSERS: &[fn(isize) -> bool] = &[
+    try_close::<Event>,
+    try_close::<Thread>,
+    try_close::<PortSignal>,
+    try_close::<Child>,
+    try_close::<File>,
+    try_close::<Job>,
+    try_close::<Semaphore>,
+];
+
+fn try_close<T: Any + Send + Sync>(number: isize) -> bool {
+    handle::remove::<T>(number).is_ok()
+}
+
+/// What can be waited for.
+pub enum Waitable {
+    Port(Arc<PortSignal>),
+    Event(Arc<Event>),
+    Thread(Arc<Thread>),
+    Process(Arc<Child>),
+    Semaphore(Arc<Semaphore>),
+}
+
+impl Waitable {
+    pub fn from_handle(object: HANDLE) -> Win32Result<Waitable> {
+        let number = object.addr().cast_signed();
+        let object = handle::get(number).map(Waitable::Port);
+        let object = object.or_else(|_| handle::get(number).map(Waitable::Event));
+        let object = object.or_else(|_| handle::get(number).map(Waitable::Thread));
+        let object = object.or_else(|_| handle::get(number).map(Waitable::Process));
+        object.or_else(|_| handle::get(number).map(Waitable::Semaphore))
+    }
+
+    /// Readable while there is something.
+    fn fd(&self) -> BorrowedFd<'_> {
+        match self {
+            Waitable::Port(signal) => signal.0.signal(),
+            Waitable::Event(event) => event.flag.fd(),
+            Waitable::Thread(thread) => thread.exited.fd(),
+            Waitable::Process(child) => child.fd(),
+            Waitable::Semaphore(semaphore) => semaphore.fd(),
+        }
+    }
+
+    /// Whether what was seen is this waiter's.
+    fn try_acquire(&self) -> bool {
+        match self {
+            Waitable::Port(_) | Waitable::Process(_) => true,
+            Waitable::Event(event) => event.try_acquire(),
+            Waitable::Semaphore(semaphore) => semaphore.try_acquire(),
+            Waitable::Thread(thread) => {
+                thread.join();
+                true
+            }
+        }
+    }
+
+    fn undo_acquire(&self) {
+        match self {
+            Waitable::Event(event) => event.undo_acquire(),
+            Waitable::Semaphore(semaphore) => drop(semaphore.release(1)),
+            Waitable::Port(_) | Waitable::Thread(_) | Waitable::Process(_) => {}
+        }
+    }
+
+    /// A thread does not wait for itself.
+    fn check_not_self(&self) -> Win32Result<()> {
+        match self {
+            Waitable::Thread(thread) if thread.is_current() => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// The time limit that a caller gives in milliseconds.
+pub fn timeout(milliseconds: u32) -> Option<Duration> {
+    (milliseconds != INFINITE).then(|| Duration::from_millis(milliseconds.into()))
+}
+
+/// The index of the first object that is signalled within this time; `None` is no limit.
+pub fn wait_for_any(objects: &[Waitable], timeout: Option<Duration>) -> Win32Result<Option<usize>> {
+    objects.iter().try_for_each(Waitable::check_not_self)?;
+    let deadline = timeout.map(|timeout| Instant::now() + timeout);
+    loop {
+        let left = deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
+        let signalled = poll_signalled(objects.iter(), left)?;
+        let acquired = (0..objects.len()).find(|index| signalled[*index] && objects[*index].try_acquire());
+        if acquired.is_some() || left == Some(Duration::ZERO) {
+            return Ok(acquired);
+        }
+    }
+}
+
+/// Whether all are signalled at the same time within this time. No signal is taken before all are there.
+fn wait_for_all(objects: &[Waitable], timeout: Option<Duration>) -> Win32Result<bool> {
+    objects.iter().try_for_each(Waitable::check_not_self)?;
+    let deadline = timeout.map(|timeout| Instant::now() + timeout);
+    loop {
+        let left = deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
+        let now = poll_signalled(objects.iter(), Some(Duration::ZERO))?;
+        let missing = objects.iter().zip(now).filter(|(_, is_signalled)| !is_signalled).map(|(object, _)| object);
+        let missing: Vec<&Waitable> = missing.collect();
+        if missing.is_empty() {
+            let acquired = objects.iter().take_while(|object| object.try_acquire()).count();
+            if acquired == objects.len() {
+                return Ok(true);
+            }
+            objects[..acquired].iter().for_each(Waitable::undo_acquire);
+        } else {
+            poll_signalled(missing.into_iter(), left)?;
+        }
+        if left == Some(Duration::ZERO) {
+            return Ok(false);
+        }
+    }
+}
+
+/// Which objects are signalled, after it has waited for one of them.
+fn poll_signalled<'a>(
+    objects: impl Iterator<Item = &'a Waitable>,
+    timeout: Option<Duration>,
+) -> Win32Result<Vec<bool>> {
+    let mut fds: Vec<PollFd<'_>> = objects.map(|object| PollFd::from_borrowed_fd(object.fd(), PollFlags::IN)).collect();
+    let timeout = timeout
+        .map(|timeout| Timespec { tv_sec: timeout.as_secs().cast_signed(), tv_nsec: timeout.subsec_nanos().into() });
+    match poll(&mut fds, timeout.as_ref()) {
+        Ok(_) | Err(Errno::INTR) => Ok(fds.iter().map(|fd| fd.revents().contains(PollFlags::IN)).collect()),
+        Err(_) => Err(Fail(Win32Code::ERROR_INTERNAL_ERROR)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::win32::event::{quorate_CreateEventW, quorate_ResetEvent, quorate_SetEvent};
+    use std::ptr::null;
+
+    fn event(is_manual: bool, is_set: bool) -> HANDLE {
+        // SAFETY: null and numbers.
+        unsafe { quorate_CreateEventW(null(), is_manual.into(), is_set.into(), null()) }
+    }
+
+    fn wait(objects: &[HANDLE], for_all: bool, milliseconds: u32) -> u32 {
+        let count = u32::try_from(objects.len()).expect("a few");
+        // SAFETY: so many handles.
+        unsafe { quorate_WaitForMultipleObjects(count, objects.as_ptr(), for_all.into(), milliseconds) }
+    }
+
+    #[test]
+    fn auto_reset_wakes_one_and_manual_reset_all() {
+        let (one, all) = (event(false, true), event(true, true));
+        // SAFETY: handles.
+        unsafe {
+            let single = |object| quorate_WaitForSingleObject(object, 0);
+            assert_eq!([single(one), single(one), single(all), single(all)], [0, 258, 0, 0]);
+            assert_eq!((quorate_SetEvent(one), quorate_SetEvent(one)), (1, 1));
+            assert_eq!([single(one), single(one)], [0, 258], "it does not count");
+            quorate_ResetEvent(all);
+            assert_eq!(single(all), 258);
+            assert_eq!((quorate_CloseHandle(one), quorate_CloseHandle(one), single(one)), (1, 0, u32::MAX));
+            assert_eq!((crate::boundary::last_error(), quorate_SetEvent(one)), (6, 0));
+            quorate_CloseHandle(all);
+        }
+    }
+
+    #[test]
+    fn multiple_wait_supports_any_and_all() {
+        let objects = [event(false, false), event(false, true), event(true, false)];
+        assert_eq!(wait(&objects, false, INFINITE), 1);
+        assert_eq!(wait(&objects, false, 1), 258);
+        // SAFETY: handles.
+        unsafe { quorate_SetEvent(objects[0]) };
+        assert_eq!(wait(&objects, true, 1), 258);
+        assert_eq!(wait(&objects, false, 0), 0, "a wait for all took nothing");
+        let late = objects.map(|object| object.addr());
+        let setter = std::thread::spawn(move || {
+            // SAFETY: as above.
+            late.map(|object| unsafe { quorate_SetEvent(std::ptr::without_provenance_mut(object)) })
+        });
+        assert_eq!(wait(&objects, true, INFINITE), 0);
+        assert_eq!(setter.join().expect("it sets them"), [1; 3]);
+        assert_eq!(wait(&objects, false, 0), 2, "the one that is reset by hand is still set");
+        let refused = [wait(&[], false, 0), wait(&[objects[0]; 2], true, 0), wait(&[objects[0]; 65], false, 0)];
+        assert_eq!((refused, crate::boundary::last_error()), ([u32::MAX; 3], 87));
+        // SAFETY: as above.
+        assert_eq!(objects.map(|object| unsafe { quorate_CloseHandle(object) }), [1; 3]);
+        assert_eq!((wait(&objects, false, 0), crate::boundary::last_error()), (u32::MAX, 6));
+    }
+}

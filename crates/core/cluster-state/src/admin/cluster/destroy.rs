@@ -1,0 +1,45 @@
+//! The end of a cluster: once it is decided, nothing is changed any more, and each node that learns of it ends what it runs and forgets
+//! that it was one (policies 19.14 to 19.16, node "Add, create, destroy").
+
+use super::super::Draft;
+use crate::apply::Apply;
+use crate::command::{ClusterCommand, Command, LogCommand, MemberCommand};
+use crate::outcome::{Level, Reply};
+use api::keys::{self, Object};
+use model::{Refused, Value, Win32Code, message};
+
+impl Apply<'_> {
+    /// Refused while there is a group other than the cluster's own: ERROR_NONCORE_GROUPS_FOUND.
+    pub(crate) fn destroy_cluster(&mut self) -> Result<Reply, Refused> {
+        self.check_formed()?;
+        if let Some(group) = self.state.config.groups.values().find(|group| !group.core) {
+            let message = message!(ClusterHasGroup { group: group.name });
+            return Err(Refused::new(Win32Code::ERROR_NONCORE_GROUPS_FOUND, message).next("quorate group list"));
+        }
+        let mut draft = Draft::new(self.state);
+        draft.set(&Object::Cluster, keys::DESTROYED, Value::Dword(1))?;
+        self.commit(draft);
+        let text = message!(ClusterWasDestroyed);
+        self.record(Level::Warning, self.state.subject(&Object::Cluster), "policies 19.14", text, Vec::new());
+        Ok(Reply::Done)
+    }
+
+    /// After that only what ends something is taken note of. To destroy it again is to be told the same.
+    pub(crate) fn check_not_destroyed(&self, command: &LogCommand) -> Option<Result<Reply, Refused>> {
+        if !self.state.config.cluster.destroyed {
+            return None;
+        }
+        match command {
+            LogCommand::Reports(_) | LogCommand::Tick => None,
+            LogCommand::Member(
+                MemberCommand::Down { .. } | MemberCommand::Released { .. } | MemberCommand::Stopping { .. },
+            ) => None,
+            LogCommand::Client(Command::Cluster(ClusterCommand::Destroy)) => Some(Ok(Reply::Done)),
+            _ => {
+                let message = message!(ClusterIsDestroyed);
+                let refusal = Refused::new(Win32Code::ERROR_CLUSTER_SHUTTING_DOWN, message);
+                Some(Err(refusal.next("quorate cluster create NAME")))
+            }
+        }
+    }
+}

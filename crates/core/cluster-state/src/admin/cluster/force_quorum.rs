@@ -1,0 +1,92 @@
+//! Forced quorum: one node goes on with its own state, as another cluster of the same name, when the majority is gone for good (policies 14).
+
+use super::super::Draft;
+use crate::admin::vault::generation_path;
+use crate::apply::Apply;
+use crate::outcome::Level;
+use crate::state::State;
+use api::keys::{self, Object};
+use bytes::Bytes;
+use model::{Guid, NodeId, Refused, Value, Version, WallTime, message};
+
+const RULE: &str = "policies 14";
+
+/// What the node makes of its state, offline.
+pub struct ForcedQuorum {
+    pub node: NodeId,
+    /// The identity of the new cluster: what is left of the old one does not know it, and can never be taken for a part of it.
+    pub instance: Guid,
+    /// The generations of the cluster's key, encrypted to this node again.
+    pub wraps: Vec<(u32, Bytes)>,
+    pub wall: WallTime,
+}
+
+impl State {
+    /// Not by an entry of the log: there is no majority that could decide it.
+    pub fn force_quorum(&mut self, forced: &ForcedQuorum) -> Result<(), Refused> {
+        self.index += 1;
+        self.wall = forced.wall;
+        Apply::new(self).force_quorum(forced)
+    }
+
+    fn superseded_instances(&self) -> &[String] {
+        match self.hive.value("", keys::LEFT_BEHIND) {
+            Some(Value::MultiSz(instances)) => instances,
+            _ => &[],
+        }
+    }
+
+    /// The identities that the cluster had before quorum was forced.
+    pub fn forced_from(&self) -> Vec<Guid> {
+        self.superseded_instances().iter().filter_map(|superseded| superseded.parse().ok()).collect()
+    }
+
+    /// Quorum was forced out of the cluster with that identity: what is left of it must not run anything any more.
+    pub fn supersedes(&self, instance: Guid) -> bool {
+        self.forced_from().contains(&instance)
+    }
+}
+
+impl Apply<'_> {
+    fn force_quorum(&mut self, forced: &ForcedQuorum) -> Result<(), Refused> {
+        let others: Vec<NodeId> = self.state.config.nodes.keys().copied().filter(|node| *node != forced.node).collect();
+        let mut draft = Draft::new(self.state);
+        let root = Object::Cluster;
+        draft.set(&root, keys::CLUSTER_INSTANCE_ID, Value::Sz(forced.instance.to_string()))?;
+        // Nodes of the first level would not know that it is over.
+        if !others.is_empty() && self.state.version() >= Version::SECOND {
+            draft.set(&root, keys::FIX_QUORUM, Value::Dword(1))?;
+            let mut superseded = self.state.superseded_instances().to_vec();
+            superseded.push(self.state.config.cluster.instance.to_string());
+            draft.set(&root, keys::LEFT_BEHIND, Value::MultiSz(superseded))?;
+        }
+        // A witness of the old cluster knows nothing of this one.
+        draft.change(&root, keys::QUORUM_RESOURCE, None)?;
+        if let Some(witness) = self.state.config.cluster.witness {
+            draft.change(&Object::Resource(witness.resource), keys::FLAGS, None)?;
+        }
+        for node in others {
+            crate::admin::vault::remove_node_keys(&mut draft, self.state, node)?;
+        }
+        for (generation, wrap) in &forced.wraps {
+            let name = forced.node.to_string();
+            draft.change_value(&generation_path(*generation), &name, Some(Value::Binary(wrap.clone())))?;
+        }
+        self.commit(draft);
+        self.raise_epochs();
+        let node = self.state.config.node(forced.node).name.clone();
+        let text = message!(QuorumWasForced { node });
+        self.record(Level::Warning, self.state.subject(&root), RULE, text, Vec::new());
+        Ok(())
+    }
+
+    /// A majority of the nodes is there again.
+    pub(crate) fn end_forced_quorum(&mut self) {
+        let nodes = self.state.config.nodes.keys();
+        let active = nodes.filter(|node| self.state.active_incarnation(**node).is_some()).count();
+        if self.state.config.cluster.forced_quorum && active * 2 > self.state.config.nodes.len() {
+            self.write(|draft| draft.change(&Object::Cluster, keys::FIX_QUORUM, None));
+            self.record_change(&Object::Cluster, RULE, message!(QuorumIsForcedNoMore));
+        }
+    }
+}

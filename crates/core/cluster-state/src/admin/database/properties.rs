@@ -1,0 +1,204 @@
+//! Setting properties of any object, by the property commands and through the registry.
+//!
+//! All changes of one request are checked before the first is made: the request is atomic for every kind of object.
+
+use super::super::Draft;
+use crate::apply::Apply;
+use crate::command::{PropertyChange, PropertyScope};
+use crate::config::shorten;
+use crate::outcome::Reply;
+use crate::state::State;
+use api::keys::{self, Object};
+use model::property::{self, Access, Property};
+use model::security::{Descriptor, access};
+use model::{Refused, ResourceId, ResourceState, Value, Version, Win32Code, message, near_name};
+use resource_types::ocf::{AgentName, RELOADABLE, can_reload};
+
+/// Common properties of a resource that its host reads when an attempt starts: a change acts at the next start.
+const READ_AT_START: &[&str] = &["LooksAlivePollInterval", "IsAlivePollInterval", "DeadlockTimeout", "SeparateMonitor"];
+
+impl Apply<'_> {
+    pub(crate) fn set_properties(
+        &mut self,
+        object: Object,
+        scope: PropertyScope,
+        changes: &[PropertyChange],
+    ) -> Result<Reply, Refused> {
+        self.check_not_deleting(&object)?;
+        self.state.check_witness_location_unchanged(&object, scope, changes)?;
+        let mut draft = Draft::new(self.state);
+        let mut changed = Vec::new();
+        for change in changes {
+            let name = self.state.check_property(&object, scope, &change.name, change.value.as_ref())?;
+            if draft.change_property_if_different(&object, scope, &name, change.value.clone())? {
+                changed.push(name);
+            }
+        }
+        if changed.is_empty() {
+            return Ok(Reply::Done);
+        }
+        self.state.check_rules(&mut draft)?;
+        let reply = self.state.reply_for_change(&object, scope, &changed);
+        if let (Reply::Stored, Object::Resource(resource)) = (&reply, &object) {
+            self.to_restart.insert(*resource);
+        }
+        self.commit_and_record(draft);
+        Ok(reply)
+    }
+}
+
+impl State {
+    /// Whether a client may change the property so; answers the name under which the hive has it.
+    pub(crate) fn check_property(
+        &self,
+        object: &Object,
+        scope: PropertyScope,
+        name: &str,
+        value: Option<&Value>,
+    ) -> Result<String, Refused> {
+        match scope {
+            PropertyScope::Common => self.check_common(object, name, value),
+            PropertyScope::Private => self.check_private(object, name, value),
+        }
+    }
+
+    fn check_common(&self, object: &Object, name: &str, value: Option<&Value>) -> Result<String, Refused> {
+        let next = || self.suggest_properties(object, PropertyScope::Common);
+        let table = property::table(object.kind());
+        let Some(row) = property::find(table, name) else {
+            let near = near_name(name, table.iter().map(|row| row.name));
+            let suggestion = near.map(|near| message!(DidYouMeanProperty { near }));
+            let message = message!(NoSuchProperty { kind: object.kind(), name: shorten(name), suggestion });
+            return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message).next(next()));
+        };
+        if let Some(command) = self.dedicated_command(object, row.name) {
+            let message = message!(NotChangedAsProperty { property: row.name });
+            return Err(Refused::new(Win32Code::ERROR_RESOURCE_PROPERTY_UNCHANGEABLE, message).next(command));
+        }
+        check_row(row, value, next)?;
+        if let Object::GroupSet(id) = object {
+            self.check_set_property(*id, row.name, value)?;
+        }
+        match row.name {
+            "PreferredSite" => self.check_preferred_site(value)?,
+            keys::FAULT_DOMAIN_ID => self.check_fault_domain_id(value)?,
+            keys::ROLE if matches!(object, Object::Network(_)) => self.check_role(value)?,
+            access::PROPERTY => check_descriptor(value)?,
+            _ => {}
+        }
+        Ok(row.name.into())
+    }
+
+    /// The command for what looks like a property but has rules of its own.
+    fn dedicated_command(&self, object: &Object, name: &str) -> Option<String> {
+        let renamed =
+            matches!(object, Object::Group(_) | Object::Resource(_) | Object::Network(_)) && name == keys::NAME;
+        match (object, name) {
+            (Object::AffinityRule(_), "Groups") => Some(format!("{} GROUP", self.object_command("add", object))),
+            (Object::FaultDomain(_), keys::NAME) => Some(format!("{} --name NAME", self.object_command("set", object))),
+            (Object::FaultDomain(_), "Parent") => Some(format!("{} --parent NAME", self.object_command("set", object))),
+            _ => renamed.then(|| format!("{} NAME", self.object_command("rename", object))),
+        }
+    }
+
+    fn check_private(&self, object: &Object, name: &str, value: Option<&Value>) -> Result<String, Refused> {
+        if name.is_empty() {
+            return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message!(PropertyNeedsName)));
+        }
+        let next = || self.suggest_properties(object, PropertyScope::Private);
+        match self.private_row(object, name) {
+            Some(row) => check_row(row, value, next).map(|()| row.name.into()),
+            // A property of the caller's own invention may be of any type.
+            None => Ok(name.into()),
+        }
+    }
+
+    /// The private properties that the object's type defines at the level of the cluster. Programs of an earlier one take what came later for a
+    /// property of the user's own.
+    pub(crate) fn private_rows(&self, object: &Object) -> impl Iterator<Item = &'static Property> + use<> {
+        let level = u32::from(self.version().level);
+        self.private_table(object).iter().filter(move |row| row.level <= level)
+    }
+
+    /// One of [`State::private_rows`] by its name, in any case.
+    pub(crate) fn private_row(&self, object: &Object, name: &str) -> Option<&'static Property> {
+        let row = property::find(self.private_table(object), name);
+        row.filter(|row| row.level <= self.version().level.into())
+    }
+
+    fn private_table(&self, object: &Object) -> &'static [Property] {
+        let type_name = match object {
+            Object::Resource(id) => self.config.resources.get(id).map(|resource| &resource.type_name),
+            Object::ResourceType(name) => Some(name),
+            _ => None,
+        };
+        type_name.and_then(|name| self.config.built_in_type(name)).map_or(&[], |built_in| built_in.private)
+    }
+
+    fn reply_for_change(&self, object: &Object, scope: PropertyScope, changed: &[String]) -> Reply {
+        let Object::Resource(id) = object else {
+            return Reply::Done;
+        };
+        let running = self.runtime.resources.get(id).is_some_and(|resource| {
+            matches!(
+                resource.state,
+                ResourceState::Online | ResourceState::OnlinePending | ResourceState::OfflinePending
+            )
+        });
+        let at_start = |name: &String| READ_AT_START.contains(&name.as_str());
+        match scope {
+            PropertyScope::Private if running && self.applies_while_online(*id, changed) => Reply::Done,
+            PropertyScope::Private if running => Reply::Stored,
+            PropertyScope::Common if running && changed.iter().any(at_start) => Reply::Stored,
+            _ => Reply::Done,
+        }
+    }
+}
+
+impl State {
+    /// An OCF agent may take changed parameters while its resource is online, and so do some types that are built in.
+    fn applies_while_online(&self, resource: ResourceId, changed: &[String]) -> bool {
+        let Some(config) = self.config.resources.get(&resource).filter(|_| self.version() >= Version::SECOND) else {
+            return false;
+        };
+        match self.config.built_in_type(&config.type_name) {
+            Some(built_in) => changed.iter().all(|name| built_in.reconfigurable.contains(&name.as_str())),
+            None if AgentName::is_agent_type(&config.type_name) => {
+                can_reload(self.explicit_private(resource, RELOADABLE), changed.iter().map(String::as_str))
+            }
+            None => false,
+        }
+    }
+}
+
+fn check_row(row: &Property, value: Option<&Value>, next: impl FnOnce() -> String) -> Result<(), Refused> {
+    let result = match value {
+        Some(value) => property::check(row, value),
+        None if row.access == Access::ReadOnly => {
+            let message = message!(PropertyIsReadOnly { property: row.name });
+            Err(Refused::new(Win32Code::ERROR_RESOURCE_PROPERTY_UNCHANGEABLE, message))
+        }
+        None => Ok(()),
+    };
+    result.map_err(|mut refusal| {
+        // A wrong vote has a code of its own.
+        if row.name == "NodeWeight" && refusal.code == Win32Code::ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS {
+            refusal.code = Win32Code::ERROR_CLUSTER_INVALID_NODE_WEIGHT;
+        }
+        if refusal.next.is_empty() { refusal.next(next()) } else { refusal }
+    })
+}
+
+/// An empty one is none.
+fn check_descriptor(value: Option<&Value>) -> Result<(), Refused> {
+    match value {
+        Some(Value::Binary(bytes)) if !bytes.is_empty() => {
+            let parsed = Descriptor::parse(bytes).map(drop);
+            parsed.map_err(|refusal| Refused {
+                code: Win32Code::ERROR_CLUSTER_INVALID_SECURITY_DESCRIPTOR,
+                ..Refused::from(refusal).next("quorate access list")
+            })
+        }
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,169 @@
+//! Deleting groups (policies 19).
+//!
+//! A forced deletion takes the resources offline first: the group is marked as being deleted, nothing may be asked of it any
+//! more, and it goes when nothing of it can be running.
+
+use super::super::Draft;
+use super::dependencies::expression_value;
+use crate::apply::Apply;
+use crate::next_command::group_command;
+use crate::notifications::{group_flag, object_type, resource_flag, text_buffer};
+use crate::outcome::{Level, Notification, Reply};
+use crate::state::State;
+use api::keys::{self, Object};
+use model::{GroupId, Refused, ResourceId, ResourceState, Value, Version, Win32Code, message};
+
+impl Apply<'_> {
+    pub(crate) fn delete_group(&mut self, group: &str, force: bool) -> Result<Reply, Refused> {
+        let id = self.available_group(group)?;
+        let config = self.state.config.group(id).clone();
+        let core = |resource: &ResourceId| self.state.config.resource(*resource).core;
+        if config.core || config.resources.iter().any(core) {
+            let message = message!(IsCoreObject { group: config.name });
+            return Err(Refused::new(Win32Code::ERROR_CORE_RESOURCE, message));
+        }
+        if !config.resources.is_empty() && !force {
+            let (group, resources) = (&config.name, resource_count_text(config.resources.len()));
+            // Programs of the first level keep another answer.
+            let (message, next) = match self.state.version() < Version::SECOND {
+                true => (
+                    message!(GroupHoldsResources { group, resources }),
+                    format!("{} --force", group_command("delete", group)),
+                ),
+                false => (message!(GroupIsNotEmpty { group, resources }), group_command("show", group)),
+            };
+            return Err(Refused::new(Win32Code::ERROR_DIR_NOT_EMPTY, message).next(next));
+        }
+        self.state.check_not_moving(id)?;
+        config.resources.iter().try_for_each(|resource| self.state.check_nodes_up_for_delete(*resource))?;
+        if self.state.all_resources_stopped(id) {
+            self.delete_stopped_group(id);
+            return Ok(Reply::Done);
+        }
+        self.offline_group(id, 0)?;
+        let mut draft = Draft::new(self.state);
+        draft.set(&Object::Group(id), keys::DELETING, Value::Dword(1))?;
+        self.commit(draft);
+        self.record_change(&Object::Group(id), "policies 19", message!(IsDeletedWhenOffline));
+        Ok(Reply::Pending)
+    }
+
+    /// Deletes the groups that were waiting for their resources to stop and have nothing left.
+    pub(crate) fn finish_deletions(&mut self) {
+        for group in self.state.config.deleting.clone() {
+            if self.state.all_resources_stopped(group) {
+                self.delete_stopped_group(group);
+            }
+        }
+    }
+
+    pub(crate) fn delete_stopped_group(&mut self, id: GroupId) {
+        let object = Object::Group(id);
+        let subject = self.state.subject(&object);
+        let config = self.state.config.group(id).clone();
+        let owner = self.state.owner_text(id);
+        let notification = |flag, buffer| Notification {
+            object_type: object_type::GROUP,
+            flag,
+            object_id: id.to_string(),
+            parent_id: owner.clone(),
+            name: config.name.clone(),
+            type_name: String::new(),
+            buffer,
+        };
+        let mut notifications = Vec::new();
+        let mut draft = Draft::new(self.state);
+        config.resources.iter().for_each(|id| self.state.queue_dns_cleanup(&mut draft, *id));
+        let mut remove = |object: &Object| {
+            draft.remove(object).unwrap_or_else(|refusal| panic!("the hive kept a deleted object: {refusal}"));
+        };
+        for resource in &config.resources {
+            notifications.push(self.state.resource_deleted_notification(*resource));
+            notifications.push(notification(group_flag::RESOURCE_LOST, text_buffer(&resource.to_string())));
+            remove(&Object::Resource(*resource));
+        }
+        remove(&object);
+        let removed = self.state.remove_group_from_rules(&mut draft, id);
+        removed.unwrap_or_else(|refusal| panic!("a rule kept a deleted group: {refusal}"));
+        notifications.push(notification(group_flag::DELETED, Vec::new()));
+        self.clear_provider_status(id);
+        let dependents = self.remove_from_start_order(&mut draft, id);
+        self.commit(draft);
+        for resource in &config.resources {
+            self.resource_deleted(*resource);
+        }
+        self.group_deleted(id);
+        // Perhaps no group starts after them any more.
+        config.depends_on.iter().for_each(|provider| self.refresh_provider_status(*provider));
+        notifications.into_iter().for_each(|notification| self.notify(notification));
+        let text = match config.resources.len() {
+            0 => message!(GroupWasDeleted { group: config.name }),
+            1 => message!(GroupWasDeletedWithResource { group: config.name }),
+            count => message!(GroupWasDeletedWithResources { group: config.name, count }),
+        };
+        self.record(Level::Information, subject, "policies 19", text, Vec::new());
+        for dependent in dependents {
+            let text = message!(StartsNoLongerAfterGroup { group: config.name });
+            self.record_change(&Object::Group(dependent), "policies 11.21", text);
+        }
+    }
+
+    /// No group starts after a deleted one, and its set is without it (policies 11.21).
+    fn remove_from_start_order(&self, draft: &mut Draft, id: GroupId) -> Vec<GroupId> {
+        let fail = |refusal| -> () { panic!("the hive kept a deleted group: {refusal}") };
+        self.state.remove_member(draft, id).unwrap_or_else(fail);
+        let dependents = self.state.config.group_dependencies.group_dependents.get(&id);
+        let dependents: Vec<GroupId> = dependents.into_iter().flatten().copied().collect();
+        for dependent in &dependents {
+            let providers = &self.state.config.group(*dependent).depends_on;
+            let remaining: Vec<GroupId> = providers.iter().copied().filter(|provider| *provider != id).collect();
+            let value = expression_value(&remaining);
+            draft.change(&Object::Group(*dependent), keys::DEPENDS_ON, value).unwrap_or_else(fail);
+        }
+        dependents
+    }
+}
+
+impl State {
+    /// Every resource is Offline or Failed and nothing of it is left.
+    fn all_resources_stopped(&self, group: GroupId) -> bool {
+        self.config.group(group).resources.iter().all(|resource| self.is_resource_stopped(*resource))
+    }
+
+    /// Offline or Failed, and nothing of it can be running.
+    pub(crate) fn is_resource_stopped(&self, resource: ResourceId) -> bool {
+        self.runtime.resources.get(&resource).is_none_or(|runtime| {
+            matches!(runtime.state, ResourceState::Offline | ResourceState::Failed | ResourceState::Initializing)
+                && !runtime.may_be_running
+        })
+    }
+
+    pub(crate) fn check_not_moving(&self, group: GroupId) -> Result<(), Refused> {
+        match self.runtime.groups.get(&group).is_some_and(|runtime| runtime.moving.is_some()) {
+            false => Ok(()),
+            true => {
+                let message = message!(TheGroupIsMoving { group: self.config.group(group).name });
+                let next = self.object_command("show", &Object::Group(group));
+                Err(Refused::new(Win32Code::ERROR_CLUSTER_GROUP_MOVING, message).next(next))
+            }
+        }
+    }
+
+    /// Told after the deletion, made before it.
+    pub(crate) fn resource_deleted_notification(&self, id: ResourceId) -> Notification {
+        let resource = self.config.resource(id);
+        Notification {
+            object_type: object_type::RESOURCE,
+            flag: resource_flag::DELETED,
+            object_id: id.to_string(),
+            parent_id: resource.group.to_string(),
+            name: resource.name.clone(),
+            type_name: resource.type_name.clone(),
+            buffer: text_buffer(&resource.group.to_string()),
+        }
+    }
+}
+
+fn resource_count_text(count: usize) -> String {
+    if count == 1 { "a resource".into() } else { format!("{count} resources") }
+}

@@ -1,0 +1,8 @@
+//! Commands that configure groups and group sets, including their start order.
+
+pub(crate) mod availability_set;
+pub(crate) mod delete;
+pub(crate) mod dependencies;
+pub(crate) mod group;
+pub(crate) mod group_set;
+pub(crate) mod remote_dependencies;

@@ -1,0 +1,83 @@
+//! Group sets that are told to start after sets of other clusters (AddCrossClusterGroupSetDependency). They are kept and shown; the order
+//! of starts does not follow them, because nothing here knows what another cluster does (docs/divergences.md).
+
+use super::super::Draft;
+use crate::apply::Apply;
+use crate::next_command::group_set_command;
+use crate::notifications::group_set_flag;
+use crate::outcome::Reply;
+use crate::state::State;
+use api::keys::{self, Object};
+use model::Message;
+use model::{GroupSetId, Refused, Value, Win32Code, fold, message};
+
+impl Apply<'_> {
+    /// Refuses 5003 for one that is there already, 87 for a name that is empty or has a backslash.
+    pub(crate) fn add_remote_dependency(&mut self, set: &str, cluster: &str, provider: &str) -> Result<Reply, Refused> {
+        let id = self.state.resolve_group_set(set)?;
+        if cluster.is_empty() || provider.is_empty() || cluster.contains('\\') {
+            let message = message!(RemoteDependencyNeedsNames);
+            return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message));
+        }
+        let mut providers = self.state.remote_providers(id);
+        if position(&providers, cluster, provider).is_some() {
+            let name = &self.state.config.group_set(id).name;
+            let message = message!(DependsOnRemoteAlready { set: name, provider, cluster });
+            let refusal = Refused::new(Win32Code::ERROR_DEPENDENCY_ALREADY_EXISTS, message);
+            return Err(refusal.next(group_set_command("show", name)));
+        }
+        providers.push((cluster.into(), provider.into()));
+        self.write_remote(id, &providers, message!(StartsAfterRemote { provider, cluster }))
+    }
+
+    /// Refuses 5002 for one that is not there.
+    pub(crate) fn remove_remote_dependency(
+        &mut self,
+        set: &str,
+        cluster: &str,
+        provider: &str,
+    ) -> Result<Reply, Refused> {
+        let id = self.state.resolve_group_set(set)?;
+        let mut providers = self.state.remote_providers(id);
+        let Some(index) = position(&providers, cluster, provider) else {
+            let name = &self.state.config.group_set(id).name;
+            let message = message!(DoesNotDependOnRemote { set: name, provider, cluster });
+            let refusal = Refused::new(Win32Code::ERROR_DEPENDENCY_NOT_FOUND, message);
+            return Err(refusal.next(group_set_command("show", name)));
+        };
+        providers.remove(index);
+        self.write_remote(id, &providers, message!(StartsNoLongerAfterRemote { provider, cluster }))
+    }
+
+    fn write_remote(
+        &mut self,
+        id: GroupSetId,
+        providers: &[(String, String)],
+        text: Message,
+    ) -> Result<Reply, Refused> {
+        let object = Object::GroupSet(id);
+        let list = providers.iter().map(|(cluster, set)| format!("{cluster}\\{set}")).collect();
+        let mut draft = Draft::new(self.state);
+        draft.change(&object, keys::DEPENDS_ON_REMOTE, (!providers.is_empty()).then_some(Value::MultiSz(list)))?;
+        self.commit(draft);
+        self.announce_group_set(id, group_set_flag::DEPENDENCIES, Vec::new());
+        self.record_change(&object, "policies 11", text);
+        Ok(Reply::Done)
+    }
+}
+
+fn position(providers: &[(String, String)], cluster: &str, provider: &str) -> Option<usize> {
+    providers.iter().position(|(of, set)| fold::equals(of, cluster) && fold::equals(set, provider))
+}
+
+impl State {
+    /// The sets of other clusters that a set was told to start after: cluster and set, by name, in the order in which they were added.
+    pub fn remote_providers(&self, set: GroupSetId) -> Vec<(String, String)> {
+        let list = match self.hive.value(&Object::GroupSet(set).path(), keys::DEPENDS_ON_REMOTE) {
+            Some(Value::MultiSz(list)) => list.as_slice(),
+            _ => &[],
+        };
+        let split = list.iter().filter_map(|item| item.split_once('\\'));
+        split.map(|(cluster, set)| (cluster.to_owned(), set.to_owned())).collect()
+    }
+}

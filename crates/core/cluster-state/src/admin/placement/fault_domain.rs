@@ -1,0 +1,255 @@
+//! Fault domains: the tree of sites, racks and chassis that the nodes stand in (policies 9.40 to 9.48).
+//!
+//! A node is the leaf of the tree under its own name: it can be put elsewhere, and is neither removed nor renamed here.
+
+use super::super::Draft;
+use crate::apply::Apply;
+use crate::command::FaultDomainCommand;
+use crate::config::shorten;
+use crate::next_command::fault_domain_command;
+use crate::outcome::{Level, Reply};
+use crate::state::State;
+use api::keys::{self, Object};
+use model::Message;
+use model::ObjectKind;
+use model::{FaultDomainId, FaultDomainType, NodeId, Refused, Value, Win32Code, fold, message, name};
+
+const PREFERRED_SITE: &str = "PreferredSite";
+
+/// A fault domain as requests name it.
+enum DomainOrNode {
+    Domain(FaultDomainId),
+    Node(NodeId),
+}
+
+impl Apply<'_> {
+    pub(crate) fn apply_fault_domain(&mut self, command: &FaultDomainCommand) -> Result<Reply, Refused> {
+        match command {
+            FaultDomainCommand::Create { id, name, kind, parent } => {
+                self.create_domain(*id, name, *kind, parent.as_deref())
+            }
+            FaultDomainCommand::Remove { domain } => self.remove_domain(domain),
+            FaultDomainCommand::Rename { domain, name } => self.rename_domain(domain, name),
+            FaultDomainCommand::SetParent { domain, parent } => self.move_domain(domain, parent.as_deref()),
+            FaultDomainCommand::SetProperties { domain, scope, changes } => {
+                let target = self.state.resolve_object(ObjectKind::FaultDomain, domain)?;
+                self.set_properties(target, *scope, changes)
+            }
+        }
+    }
+
+    /// Refuses 87 for a type that cannot be made, 5010 for a name or id that is taken, 5994 for a missing parent, 5995 for one
+    /// that cannot hold it.
+    fn create_domain(
+        &mut self,
+        id: FaultDomainId,
+        new_name: &str,
+        kind: u32,
+        parent: Option<&str>,
+    ) -> Result<Reply, Refused> {
+        self.check_formed()?;
+        name::check_key_name("fault domain", new_name)?;
+        let kind = FaultDomainType::from_number(kind).filter(|kind| *kind != FaultDomainType::Node);
+        let Some(kind) = kind else {
+            let message = message!(FaultDomainTypes);
+            return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message));
+        };
+        if self.state.config.fault_domains.contains_key(&id) {
+            let message = message!(FaultDomainIdExists { id });
+            return Err(Refused::new(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message));
+        }
+        self.state.check_domain_name_free(new_name, None)?;
+        let parent = parent.map(|parent| self.state.resolve_parent(kind, parent)).transpose()?;
+        let object = Object::FaultDomain(id);
+        let mut draft = Draft::new(self.state);
+        draft.create(&object)?;
+        draft.set(&object, keys::NAME, Value::Sz(new_name.into()))?;
+        draft.set(&object, keys::FAULT_DOMAIN_TYPE, Value::Dword(kind.number()))?;
+        draft.change(&object, keys::PARENT_ID, parent.map(|parent| Value::Sz(parent.to_string())))?;
+        self.commit(draft);
+        let place = self.state.describe_location(parent);
+        self.record_change(&object, "policies 9.43", message!(WasCreatedAt { place }));
+        Ok(Reply::Done)
+    }
+
+    /// Refuses 145 while something is in it, 50 for a node.
+    fn remove_domain(&mut self, domain: &str) -> Result<Reply, Refused> {
+        let id = self.state.resolve_domain(domain, message!(RemovedEvictInstead))?;
+        let config = self.state.config.fault_domains[&id].clone();
+        let inside = self.state.config.fault_domains.values().find(|other| other.parent == Some(id));
+        let inside = inside.map(|child| child.name.clone());
+        let node = self.state.config.nodes.values().find(|node| node.fault_domain == Some(id));
+        if let Some(child) = inside.or_else(|| node.map(|node| node.name.clone())) {
+            let message = message!(IsInFaultDomain { child, kind: type_label(config.kind), domain: config.name });
+            let next = format!("{} --no-parent", fault_domain_command("set", &child));
+            return Err(Refused::new(Win32Code::ERROR_DIR_NOT_EMPTY, message).next(next));
+        }
+        let object = Object::FaultDomain(id);
+        let subject = self.state.subject(&object);
+        let mut draft = Draft::new(self.state);
+        self.state.rename_preferred_site(&mut draft, &config.name, None)?;
+        draft.remove(&object)?;
+        self.commit(draft);
+        let text = message!(FaultDomainWasRemoved { domain: config.name });
+        self.record(Level::Information, subject, "policies 9.41", text, Vec::new());
+        Ok(Reply::Done)
+    }
+
+    /// PreferredSite follows. Refuses 50 for a node, 5010 for a name that is taken.
+    fn rename_domain(&mut self, domain: &str, new_name: &str) -> Result<Reply, Refused> {
+        let id = self.state.resolve_domain(domain, message!(Renamed))?;
+        name::check_key_name("fault domain", new_name)?;
+        self.state.check_domain_name_free(new_name, Some(id))?;
+        let old = self.state.config.fault_domains[&id].name.clone();
+        if old == new_name {
+            return Ok(Reply::Done);
+        }
+        let object = Object::FaultDomain(id);
+        let mut draft = Draft::new(self.state);
+        self.state.rename_preferred_site(&mut draft, &old, Some(new_name))?;
+        draft.set(&object, keys::NAME, Value::Sz(new_name.into()))?;
+        self.commit(draft);
+        self.record_rename(&object, &old);
+        Ok(Reply::Done)
+    }
+
+    /// Puts a fault domain or a node into another fault domain, with everything that is in it (policies 9.40).
+    fn move_domain(&mut self, domain: &str, parent: Option<&str>) -> Result<Reply, Refused> {
+        let target = self.state.resolve_domain_or_node(domain)?;
+        let (object, kind, value_name, current_parent) = match target {
+            DomainOrNode::Domain(id) => {
+                let config = &self.state.config.fault_domains[&id];
+                (Object::FaultDomain(id), config.kind, keys::PARENT_ID, config.parent)
+            }
+            DomainOrNode::Node(id) => {
+                let current_parent = self.state.config.node(id).fault_domain;
+                (Object::Node(id), FaultDomainType::Node, keys::FAULT_DOMAIN_ID, current_parent)
+            }
+        };
+        let parent = parent.map(|parent| self.state.resolve_parent(kind, parent)).transpose()?;
+        if parent == current_parent {
+            return Ok(Reply::Done);
+        }
+        let mut draft = Draft::new(self.state);
+        draft.change(&object, value_name, parent.map(|parent| Value::Sz(parent.to_string())))?;
+        self.commit(draft);
+        let text = match parent {
+            None => message!(IsInNoFaultDomain),
+            Some(_) => message!(NowIsAt { place: self.state.describe_location(parent) }),
+        };
+        self.record_change(&object, "policies 9.40", text);
+        Ok(Reply::Done)
+    }
+}
+
+impl State {
+    /// A node's FaultDomainId as it may be set: an id of a fault domain, or nothing. Refuses 5994.
+    pub(crate) fn check_fault_domain_id(&self, value: Option<&Value>) -> Result<(), Refused> {
+        let known = match value {
+            None => true,
+            Some(Value::Sz(text)) => {
+                let id = text.parse::<FaultDomainId>().ok().filter(|id| id.to_string() == *text);
+                text.is_empty() || id.is_some_and(|id| self.config.fault_domains.contains_key(&id))
+            }
+            Some(_) => true,
+        };
+        match known {
+            true => Ok(()),
+            false => {
+                let message = message!(NotAFaultDomainId);
+                let code = Win32Code::ERROR_CLUSTER_FAULT_DOMAIN_PARENT_NOT_FOUND;
+                Err(Refused::new(code, message).next("quorate fault-domain list"))
+            }
+        }
+    }
+
+    /// PreferredSite as it may be set: the name of a site, or nothing. Refuses 87.
+    pub(crate) fn check_preferred_site(&self, value: Option<&Value>) -> Result<(), Refused> {
+        match value {
+            Some(Value::Sz(text)) if !text.is_empty() && self.config.site_named(text).is_none() => {
+                let message = message!(NoSuchSite { site: shorten(text) });
+                Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate fault-domain list"))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn rename_preferred_site(&self, draft: &mut Draft, old: &str, new: Option<&str>) -> Result<(), Refused> {
+        let value = || new.map(|name| Value::Sz(name.into()));
+        if fold::equals(&self.config.cluster.preferred_site, old) {
+            draft.change(&Object::Cluster, PREFERRED_SITE, value())?;
+        }
+        for group in self.config.groups.values().filter(|group| fold::equals(&group.preferred_site, old)) {
+            draft.change(&Object::Group(group.id), PREFERRED_SITE, value())?;
+        }
+        Ok(())
+    }
+
+    /// Names of fault domains and of nodes are one space (policies 9.43).
+    pub(crate) fn check_domain_name_free(&self, name: &str, except: Option<FaultDomainId>) -> Result<(), Refused> {
+        let used_by_node = self.config.node_names.contains_key(&fold::fold(name));
+        let used_by_domain =
+            self.config.fault_domain_names.get(&fold::fold(name)).is_some_and(|id| Some(*id) != except);
+        if !used_by_node && !used_by_domain {
+            return Ok(());
+        }
+        let what = if used_by_node { ObjectKind::Node } else { ObjectKind::FaultDomain };
+        let message = message!(NameIsTakenBy { what, name: shorten(name) });
+        Err(Refused::new(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next("quorate fault-domain list"))
+    }
+
+    fn resolve_domain_or_node(&self, name: &str) -> Result<DomainOrNode, Refused> {
+        match self.resolve_fault_domain(name) {
+            Ok(id) => Ok(DomainOrNode::Domain(id)),
+            Err(refusal) => match self.config.node_names.get(&fold::fold(name)) {
+                Some(node) => Ok(DomainOrNode::Node(*node)),
+                None => Err(refusal),
+            },
+        }
+    }
+
+    /// Refuses 50 for a node: `what` is done to it nowhere.
+    fn resolve_domain(&self, name: &str, what: Message) -> Result<FaultDomainId, Refused> {
+        match self.resolve_domain_or_node(name)? {
+            DomainOrNode::Domain(id) => Ok(id),
+            DomainOrNode::Node(node) => {
+                let message = message!(NodeIsNoFaultDomain { node: self.config.node(node).name, what });
+                Err(Refused::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate node list"))
+            }
+        }
+    }
+
+    /// The fault domain that is to hold one of this type. Refuses 5994 and 5995.
+    fn resolve_parent(&self, kind: FaultDomainType, parent: &str) -> Result<FaultDomainId, Refused> {
+        let found = self
+            .resolve_domain_or_node(parent)
+            .map_err(|refusal| Refused { code: Win32Code::ERROR_CLUSTER_FAULT_DOMAIN_PARENT_NOT_FOUND, ..refusal })?;
+        let (id, above) = match found {
+            DomainOrNode::Domain(id) => (Some(id), self.config.fault_domains[&id].kind),
+            DomainOrNode::Node(_) => (None, FaultDomainType::Node),
+        };
+        match id.filter(|_| above < kind) {
+            Some(id) => Ok(id),
+            None => {
+                let (kind, above) = (type_label(kind), type_label(above));
+                let message = message!(InvalidHierarchy { kind, above });
+                let code = Win32Code::ERROR_CLUSTER_FAULT_DOMAIN_INVALID_HIERARCHY;
+                Err(Refused::new(code, message).next("quorate fault-domain list"))
+            }
+        }
+    }
+
+    fn describe_location(&self, parent: Option<FaultDomainId>) -> Option<Message> {
+        let parent = self.config.fault_domains.get(&parent?)?;
+        Some(message!(InDomain { kind: type_label(parent.kind), domain: parent.name }))
+    }
+}
+
+fn type_label(kind: FaultDomainType) -> &'static str {
+    match kind {
+        FaultDomainType::Site => "site",
+        FaultDomainType::Rack => "rack",
+        FaultDomainType::Chassis => "chassis",
+        FaultDomainType::Node => "node",
+    }
+}

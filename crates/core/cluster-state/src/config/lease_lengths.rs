@@ -1,0 +1,63 @@
+//! How long a lease lasts between two nodes: the farther they are from each other, the longer messages may take (policies 15). From functional
+//! level 2 on.
+
+use super::Config;
+use model::{NodeId, Version};
+
+/// Leases allow for no slower witness.
+pub const WITNESS_LATENCY_MS_MAX: u32 = 1_500;
+
+/// Delay times threshold, for each distance.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct LeasesByDistance {
+    /// SameSubnetDelay and SameSubnetThreshold, or what a slow witness needs: no lease is shorter.
+    pub near_ms: u64,
+    pub across_subnets_ms: u64,
+    pub across_sites_ms: u64,
+}
+
+/// The shortest lease that a node keeps through an election with a witness this slow: a second for the election, and four requests (witness 12).
+pub(super) fn lease_for_witness_ms(latency_ms: u32) -> u64 {
+    match latency_ms.min(WITNESS_LATENCY_MS_MAX) {
+        0 => 0,
+        latency_ms => 1_000 + 4 * u64::from(latency_ms),
+    }
+}
+
+impl Config {
+    /// What a leader on the one node grants the other one.
+    pub fn lease_between_ms(&self, one: NodeId, other: NodeId) -> u64 {
+        let leases = &self.cluster.leases;
+        let distance_ms = match () {
+            () if self.cluster.version < Version::SECOND || one == other => 0,
+            () if self.are_in_different_sites(one, other) => leases.across_sites_ms,
+            () if self.are_in_different_subnets(one, other) => leases.across_subnets_ms,
+            () => 0,
+        };
+        distance_ms.max(leases.near_ms)
+    }
+
+    /// The longest that any leader grants any node.
+    pub fn longest_lease_ms(&self) -> u64 {
+        let LeasesByDistance { near_ms, across_subnets_ms, across_sites_ms } = self.cluster.leases;
+        if self.cluster.version < Version::SECOND || across_subnets_ms.max(across_sites_ms) <= near_ms {
+            return near_ms;
+        }
+        let nodes: Vec<NodeId> = self.nodes.keys().copied().collect();
+        let pairs =
+            nodes.iter().enumerate().flat_map(|(at, one)| nodes[at + 1..].iter().map(move |other| (one, other)));
+        pairs.map(|(one, other)| self.lease_between_ms(*one, *other)).max().unwrap_or(near_ms)
+    }
+
+    fn are_in_different_sites(&self, one: NodeId, other: NodeId) -> bool {
+        let site = |node| self.site_of_node(node);
+        site(one).zip(site(other)).is_some_and(|(one, other)| one != other)
+    }
+
+    /// No network has both. A node that has told of none yet is as near as any.
+    fn are_in_different_subnets(&self, one: NodeId, other: NodeId) -> bool {
+        let is_known = |node| self.interfaces_of_node(node).next().is_some();
+        let shares = |node| self.interfaces_of_node(one).any(|at| self.interface_between(node, at.network).is_some());
+        is_known(one) && is_known(other) && !shares(other)
+    }
+}

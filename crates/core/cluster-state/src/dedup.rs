@@ -1,0 +1,129 @@
+//! Answered requests (policies 20): one that is asked again is answered again, and not done again.
+//!
+//! The newest keep their whole answers. From functional level 2 on, the requests of the last minutes keep in brief what became of
+//! them, in periods that are forgotten as a whole. That is longer than clients ask again by themselves; one that asks again later still says
+//! since when, and is refused.
+
+use crate::command::Entry;
+use crate::outcome::Reply;
+use crate::state::{REPLIES_MAX, State};
+use imbl::{OrdMap, Vector};
+use model::{ClusterTime, Guid, Refused, RequestId, Version, Win32Code, message};
+
+/// Periods that are remembered, with the one that goes on.
+const PERIODS_MAX: usize = 4;
+/// Three of them are seven times as long as a client asks again unless it is told otherwise (30 s).
+const PERIOD_MS: u64 = 75_000;
+
+/// What became of the requests of the last minutes.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct RecentOutcomes {
+    /// Oldest first, none of them empty.
+    pub periods: Vector<Period>,
+    /// Of the requests that were answered before, some are forgotten.
+    pub forgotten_until: ClusterTime,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct Period {
+    pub since: ClusterTime,
+    /// By request id: 0 done, ERROR_IO_PENDING, ERROR_RESOURCE_PROPERTIES_STORED, else refused. Bytes, because this is most of what
+    /// the state of a busy cluster remembers.
+    pub outcomes: OrdMap<Guid, Win32Code>,
+}
+
+/// How many requests are remembered.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct DedupLimits {
+    /// With their whole answers.
+    pub full_replies: usize,
+    /// In one period: one that is full ends early, so that a flood of requests does not fill the memory.
+    pub outcomes_per_period: usize,
+}
+
+impl Default for DedupLimits {
+    fn default() -> DedupLimits {
+        DedupLimits { full_replies: REPLIES_MAX, outcomes_per_period: 250_000 }
+    }
+}
+
+impl State {
+    /// For a simulator whose runs are short. No part of an image: to be said again to every state that comes from one.
+    #[doc(hidden)]
+    pub fn set_dedup_limits(&mut self, limits: DedupLimits) {
+        self.dedup_limits = limits;
+    }
+
+    /// The answer to a request that was answered before, or was asked too long ago to know.
+    pub(crate) fn cached_reply(&self, entry: &Entry) -> Option<Result<Reply, Refused>> {
+        let request = entry.request?;
+        if let Some(reply) = self.replies.get(&request) {
+            return Some(reply.clone());
+        }
+        if self.config.cluster.version < Version::SECOND {
+            return None;
+        }
+        let id = Guid(request.0.to_be_bytes());
+        if let Some(outcome) = self.recent_outcomes.periods.iter().find_map(|period| period.outcomes.get(&id)) {
+            return Some(reply_from_code(*outcome));
+        }
+        let first_sent_at = ClusterTime(self.time.0.saturating_sub(entry.request_age_ms));
+        (entry.request_age_ms > 0 && first_sent_at < self.recent_outcomes.forgotten_until).then(|| {
+            let message = message!(RequestTooOld { seconds: entry.request_age_ms / 1_000 });
+            Err(Refused::new(Win32Code::ERROR_TIMEOUT, message).next("quorate events"))
+        })
+    }
+
+    pub(crate) fn cache_reply(&mut self, request: RequestId, reply: Result<Reply, Refused>) {
+        if self.config.cluster.version >= Version::SECOND {
+            self.record_outcome(request, &reply);
+        }
+        self.replies.insert(request, reply);
+        self.reply_order.push_back(request);
+        while self.reply_order.len() > self.dedup_limits.full_replies {
+            let oldest = self.reply_order.pop_front();
+            oldest.and_then(|oldest| self.replies.remove(&oldest));
+        }
+    }
+
+    fn record_outcome(&mut self, request: RequestId, reply: &Result<Reply, Refused>) {
+        let (now, capacity) = (self.time, self.dedup_limits.outcomes_per_period);
+        let recent = &mut self.recent_outcomes;
+        if recent.periods.is_empty() && !self.reply_order.is_empty() {
+            // Until now the cluster ran at a level that forgot them earlier.
+            recent.forgotten_until = now;
+        }
+        let is_open = |period: &Period| now.since_ms(period.since) < PERIOD_MS && period.outcomes.len() < capacity;
+        if !recent.periods.last().is_some_and(is_open) {
+            recent.periods.push_back(Period { since: now, outcomes: OrdMap::new() });
+        }
+        if recent.periods.len() > PERIODS_MAX {
+            recent.periods.pop_front();
+            recent.forgotten_until = recent.periods[0].since;
+        }
+        if let Some(period) = recent.periods.back_mut() {
+            period.outcomes.insert(Guid(request.0.to_be_bytes()), reply_to_code(reply));
+        }
+    }
+}
+
+fn reply_to_code(reply: &Result<Reply, Refused>) -> Win32Code {
+    match reply {
+        Ok(Reply::Done) => Win32Code::ERROR_SUCCESS,
+        Ok(Reply::Pending) => Win32Code::ERROR_IO_PENDING,
+        Ok(Reply::Stored) => Win32Code::ERROR_RESOURCE_PROPERTIES_STORED,
+        Err(refusal) => refusal.code,
+    }
+}
+
+fn reply_from_code(outcome: Win32Code) -> Result<Reply, Refused> {
+    match outcome {
+        Win32Code::ERROR_SUCCESS => Ok(Reply::Done),
+        Win32Code::ERROR_IO_PENDING => Ok(Reply::Pending),
+        Win32Code::ERROR_RESOURCE_PROPERTIES_STORED => Ok(Reply::Stored),
+        code => {
+            let message = message!(ReasonIsForgotten);
+            Err(Refused::new(code, message).next("quorate events"))
+        }
+    }
+}

@@ -1,0 +1,271 @@
+//! What becomes of groups in the simulation: which move, start and stop, and for how long a group does not run meanwhile.
+
+use crate::outcome::{Event, ObjectKind};
+use crate::state::State;
+use imbl::ordmap::DiffItem;
+use model::{ClusterTime, Epoch, GroupId, GroupState, Message, NodeId, ResourceId, ResourceState};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What becomes of a group, in a word.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Effect {
+    Created,
+    Deleted,
+    /// It runs on another node.
+    Moves,
+    /// Something of it stops and starts again on its node.
+    Restarts,
+    Starts,
+    Stops,
+    /// It has another owner, and does not run there.
+    Goes,
+    /// It is in another state, or some of its resources are.
+    Changes,
+}
+
+impl Effect {
+    /// As in JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Effect::Created => "created",
+            Effect::Deleted => "deleted",
+            Effect::Moves => "moves",
+            Effect::Restarts => "restarts",
+            Effect::Starts => "starts",
+            Effect::Stops => "stops",
+            Effect::Goes => "goes",
+            Effect::Changes => "changes",
+        }
+    }
+
+    /// It has no end to wait for.
+    pub fn is_permanent(self) -> bool {
+        !matches!(self, Effect::Moves | Effect::Restarts | Effect::Starts)
+    }
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct GroupChange {
+    pub id: GroupId,
+    pub name: String,
+    pub effect: Effect,
+    /// Names of its owners; empty before it is created and after it is deleted.
+    pub from: String,
+    pub to: String,
+    pub before: GroupState,
+    pub after: GroupState,
+    /// After the beginning of the play.
+    pub begins_ms: u64,
+    /// How long it does not run, or takes to start; `None` when that has no end, or is not known.
+    pub lasts_ms: Option<u64>,
+    /// Why it does not run afterwards although it is to.
+    pub because: Option<Message>,
+    /// Nodes that do not take it then.
+    pub refused: Vec<(NodeId, Message)>,
+    pub resources: Vec<ResourceChange>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ResourceChange {
+    pub name: String,
+    /// `None` before it is created and after it is deleted.
+    pub before: Option<ResourceState>,
+    pub after: Option<ResourceState>,
+    /// It ran, and is restarted.
+    pub restarts: bool,
+}
+
+/// What has happened so far.
+#[derive(Clone)]
+pub(super) struct ChangeTracker {
+    before: State,
+    timelines: BTreeMap<GroupId, GroupTimeline>,
+    /// Groups with a resource of which it is not known how long it takes.
+    untimed: BTreeSet<GroupId>,
+}
+
+#[derive(Clone, Copy)]
+struct GroupTimeline {
+    started_at: ClusterTime,
+    /// Since when it does not run; `None` while it does.
+    down_since: Option<ClusterTime>,
+    down_ms: u64,
+    /// Under this epoch it ran on a machine that has failed, whatever the state says of it.
+    lost_epoch: Option<Epoch>,
+}
+
+impl ChangeTracker {
+    pub fn new(state: &State) -> ChangeTracker {
+        ChangeTracker { before: state.clone(), timelines: BTreeMap::new(), untimed: BTreeSet::new() }
+    }
+
+    /// What was decided about these resources.
+    pub fn observe(&mut self, state: &State, touched: &[ResourceId], now: ClusterTime) {
+        let group_of = |id: &ResourceId| state.config.resources.get(id).map(|resource| resource.group);
+        let groups: BTreeSet<GroupId> = touched.iter().filter_map(group_of).collect();
+        groups.into_iter().for_each(|group| self.update_downtime(state, group, now));
+    }
+
+    /// The machine of their owner fails.
+    pub fn mark_lost(&mut self, state: &State, groups: &[GroupId], now: ClusterTime) {
+        for group in groups {
+            self.timeline(*group, now).lost_epoch = state.group_runtime(*group).map(|runtime| runtime.epoch);
+            self.update_downtime(state, *group, now);
+        }
+    }
+
+    /// One of its resources has never done before what it does now.
+    pub fn mark_untimed(&mut self, group: GroupId) {
+        self.untimed.insert(group);
+    }
+
+    /// Whether it is known of all resources how long they take.
+    pub fn is_timed(&self) -> bool {
+        self.untimed.is_empty()
+    }
+
+    fn timeline(&mut self, group: GroupId, now: ClusterTime) -> &mut GroupTimeline {
+        let ran = runs(self.before.group_state(group));
+        let initial =
+            GroupTimeline { started_at: now, down_since: (!ran).then_some(now), down_ms: 0, lost_epoch: None };
+        self.timelines.entry(group).or_insert(initial)
+    }
+
+    fn update_downtime(&mut self, state: &State, group: GroupId, now: ClusterTime) {
+        let epoch = state.group_runtime(group).map(|runtime| runtime.epoch);
+        let timeline = self.timeline(group, now);
+        let runs = runs(state.group_state(group)) && (timeline.lost_epoch.is_none() || timeline.lost_epoch != epoch);
+        match timeline.down_since {
+            None if !runs => timeline.down_since = Some(now),
+            Some(since) if runs => {
+                timeline.down_ms += now.since_ms(since);
+                timeline.down_since = None;
+            }
+            _ => {}
+        }
+    }
+
+    /// What is otherwise now than it was. `events`: what was recorded meanwhile.
+    pub fn groups(&self, state: &State, events: &[Event]) -> Vec<GroupChange> {
+        let mut groups: BTreeSet<GroupId> = self.timelines.keys().copied().collect();
+        for item in self.before.runtime.groups.diff(&state.runtime.groups) {
+            match item {
+                DiffItem::Add(id, _) | DiffItem::Remove(id, _) => drop(groups.insert(*id)),
+                // Nothing of a group without resources is ever touched.
+                DiffItem::Update { old, new } if old.1.owner != new.1.owner => drop(groups.insert(*new.0)),
+                DiffItem::Update { .. } => {}
+            }
+        }
+        let refused = refused_by_group(events);
+        let mut changes: Vec<GroupChange> =
+            groups.into_iter().filter_map(|group| self.change(state, group, &refused)).collect();
+        changes.sort_by(|one, other| (one.begins_ms, &one.name).cmp(&(other.begins_ms, &other.name)));
+        changes
+    }
+
+    fn change(&self, state: &State, id: GroupId, refused: &BTreeMap<&str, &Event>) -> Option<GroupChange> {
+        let (was, is) = (self.before.config.groups.get(&id), state.config.groups.get(&id));
+        let name = is.or(was)?.name.clone();
+        let resources = self.resources(state, id);
+        let effect = self.effect(state, id, &resources)?;
+        let timeline = self.timelines.get(&id);
+        let moved = || state.group_runtime(id).and_then(|runtime| runtime.last_move).map(|last| last.at);
+        let started_at = timeline.map(|timeline| timeline.started_at).or_else(moved).unwrap_or(self.before.time);
+        let after = state.group_state(id);
+        let waiting = if is.is_some() && !runs(after) { state.waiting(id) } else { None };
+        let rejection = refused.get(id.to_string().as_str()).filter(|_| waiting.is_some());
+        Some(GroupChange {
+            id,
+            name,
+            effect,
+            from: owner_name(&self.before, id),
+            to: owner_name(state, id),
+            before: self.before.group_state(id),
+            after,
+            begins_ms: started_at.since_ms(self.before.time),
+            lasts_ms: timeline
+                .filter(|_| !effect.is_permanent() && !self.untimed.contains(&id))
+                .map(|timeline| timeline.down_ms),
+            because: waiting.map(|waiting| state.describe_wait(&waiting)),
+            refused: rejection.map(|event| event.refused.clone()).unwrap_or_default(),
+            resources,
+        })
+    }
+
+    fn effect(&self, state: &State, id: GroupId, resources: &[ResourceChange]) -> Option<Effect> {
+        let (was, is) = (self.before.group_runtime(id), state.group_runtime(id));
+        let moved = match (was, is) {
+            (None, None) => return None,
+            (None, _) => return Some(Effect::Created),
+            (_, None) => return Some(Effect::Deleted),
+            (Some(was), Some(is)) => was.owner != is.owner,
+        };
+        let (before, after) = (self.before.group_state(id), state.group_state(id));
+        match (runs(before), runs(after)) {
+            (true, true) if moved => Some(Effect::Moves),
+            (true, true) if resources.iter().any(|resource| resource.restarts) => Some(Effect::Restarts),
+            (false, true) => Some(Effect::Starts),
+            (true, false) => Some(Effect::Stops),
+            _ if moved => Some(Effect::Goes),
+            _ => (before != after || !resources.is_empty()).then_some(Effect::Changes),
+        }
+    }
+
+    /// The resources of the group that are in another state, or were restarted.
+    fn resources(&self, state: &State, group: GroupId) -> Vec<ResourceChange> {
+        let here = |state: &State| state.resources_of(group).to_vec();
+        let mut ids = here(&self.before);
+        ids.extend(here(state));
+        let ids: BTreeSet<ResourceId> = ids.into_iter().collect();
+        let change = |id: ResourceId| {
+            let config = state.config.resources.get(&id).or_else(|| self.before.config.resources.get(&id))?;
+            let (was, is) = (self.before.resource_runtime(id), state.resource_runtime(id));
+            let ran = was.is_some_and(|was| was.state == ResourceState::Online);
+            let is_new = was.map(|was| was.attempt) != is.map(|is| is.attempt);
+            let restarts = ran && is_new && is.is_some_and(|is| is.state == ResourceState::Online);
+            let (before, after) = (was.map(|was| was.state), is.map(|is| is.state));
+            let name = config.name.clone();
+            (restarts || before != after).then_some(ResourceChange { name, before, after, restarts })
+        };
+        let mut changes: Vec<ResourceChange> = ids.into_iter().filter_map(change).collect();
+        changes.sort_by(|one, other| one.name.cmp(&other.name));
+        changes
+    }
+}
+
+impl State {
+    /// What becomes of the groups when the nodes that are left have no majority.
+    pub fn quorum_loss_changes(&self) -> Vec<GroupChange> {
+        let running = self.groups_by_name().filter(|group| runs(self.group_state(group.id)));
+        let stops = running.map(|group| GroupChange {
+            id: group.id,
+            name: group.name.clone(),
+            effect: Effect::Stops,
+            from: owner_name(self, group.id),
+            to: owner_name(self, group.id),
+            before: self.group_state(group.id),
+            after: GroupState::Offline,
+            begins_ms: 0,
+            lasts_ms: None,
+            because: None,
+            refused: Vec::new(),
+            resources: Vec::new(),
+        });
+        stops.collect()
+    }
+}
+
+fn runs(state: GroupState) -> bool {
+    matches!(state, GroupState::Online | GroupState::PartialOnline)
+}
+
+fn owner_name(state: &State, group: GroupId) -> String {
+    let owner = state.group_runtime(group).and_then(|runtime| state.config.nodes.get(&runtime.owner));
+    owner.map(|node| node.name.clone()).unwrap_or_default()
+}
+
+/// The latest event about each group that tells which nodes did not take it.
+fn refused_by_group(events: &[Event]) -> BTreeMap<&str, &Event> {
+    let about_group = |event: &&Event| event.subject.kind == ObjectKind::Group && !event.refused.is_empty();
+    events.iter().filter(about_group).map(|event| (event.subject.id.as_str(), event)).collect()
+}

@@ -1,0 +1,55 @@
+//! What the loss of each one node would stop: the standing proof that the cluster can bear it.
+
+use super::changes::{Effect, GroupChange};
+use super::simulation::Simulation;
+use crate::state::State;
+use model::{NodeId, WallTime};
+
+/// What would become of the groups of one node, and of others for their sake, if its machine failed now.
+#[derive(Clone, PartialEq, Debug)]
+pub struct NodeLoss {
+    pub node: NodeId,
+    /// Groups that go on elsewhere.
+    pub moves: usize,
+    /// Groups that ran, and do not any more.
+    pub stops: Vec<GroupChange>,
+}
+
+impl State {
+    /// The loss of each node that is there. `noticed_ms`: after so long the others are certain of it.
+    pub fn plan_node_losses(&self, noticed_ms: u64, wall: WallTime) -> Vec<NodeLoss> {
+        let mut baseline = Simulation::new(&self.as_of(wall));
+        baseline.settle();
+        let baseline = Simulation::new(&baseline.state);
+        let active = baseline.state.runtime.nodes.iter().filter(|(_, node)| node.incarnation.is_some());
+        let nodes: Vec<NodeId> = active.map(|(id, _)| *id).collect();
+        nodes.into_iter().map(|node| plan_node_loss(&baseline, node, noticed_ms)).collect()
+    }
+
+    /// Whether nothing differs that a loss would show: the nodes that are up, the configuration, and where everything is.
+    pub fn has_same_placement(&self, other: &State) -> bool {
+        let (config, known) = (&self.config, &other.config);
+        config.groups.ptr_eq(&known.groups)
+            && config.resources.ptr_eq(&known.resources)
+            && config.nodes.ptr_eq(&known.nodes)
+            && config.affinity_rules.ptr_eq(&known.affinity_rules)
+            && config.fault_domains.ptr_eq(&known.fault_domains)
+            && config.cluster == known.cluster
+            && self.roster == other.roster
+            && (self.runtime.owned.ptr_eq(&other.runtime.owned) || self.runtime.owned == other.runtime.owned)
+    }
+}
+
+fn plan_node_loss(baseline: &Simulation, node: NodeId, noticed_ms: u64) -> NodeLoss {
+    if !baseline.state.runtime.owned.contains_key(&node) {
+        return NodeLoss { node, moves: 0, stops: Vec::new() };
+    }
+    let mut simulation = baseline.clone();
+    simulation.fail_nodes(&[node], noticed_ms);
+    simulation.settle();
+    let events = simulation.state.events_after(baseline.state.next_event - 1, usize::MAX);
+    let groups = simulation.changes.groups(&simulation.state, &events);
+    let moves = groups.iter().filter(|group| group.effect == Effect::Moves).count();
+    let stops = groups.into_iter().filter(|group| group.effect == Effect::Stops).collect();
+    NodeLoss { node, moves, stops }
+}

@@ -1,0 +1,266 @@
+//! Simulated resource hosts that never fail: they do what is wanted of them, in the time that it took last.
+
+use super::changes::ChangeTracker;
+use crate::command::{DownCause, LogCommand, MemberCommand, ReportAges, ReportStatus, Reports, ResourceReport};
+use crate::outcome::{Demand, Reply};
+use crate::runtime::Timer;
+use crate::state::State;
+use imbl::OrdSet;
+use model::{Attempt, ClusterTime, Epoch, GroupId, NodeId, Refusal, ReleaseCause, ResourceId, ResourceState};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// How long to wait for what starts by itself after everything else has ended.
+const SETTLE_TIMEOUT_MS: u64 = 15 * 60_000;
+/// A simulation with more entries has no end.
+const ENTRIES_MAX: usize = 50_000;
+
+/// What a host is about to report of a resource.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct PendingReport {
+    at: ClusterTime,
+    node: NodeId,
+    attempt: Attempt,
+    status: ReportStatus,
+}
+
+#[derive(Clone)]
+pub(super) struct Simulation {
+    pub state: State,
+    pub changes: ChangeTracker,
+    now: ClusterTime,
+    pending: BTreeMap<ResourceId, PendingReport>,
+    /// The same, in the order in which they are said.
+    order: BTreeSet<(ClusterTime, NodeId, ResourceId)>,
+    /// Machines of which nothing is heard any more.
+    failed_nodes: BTreeSet<NodeId>,
+    /// What was due before the play began comes by itself: it is not waited for.
+    initial_timers: OrdSet<(ClusterTime, Timer)>,
+    entries: usize,
+}
+
+/// What happens next.
+#[derive(Clone, Copy)]
+enum NextEvent {
+    Report(ClusterTime),
+    Tick(ClusterTime),
+}
+
+impl NextEvent {
+    fn at(self) -> ClusterTime {
+        match self {
+            NextEvent::Report(at) | NextEvent::Tick(at) => at,
+        }
+    }
+}
+
+impl Simulation {
+    pub fn new(state: &State) -> Simulation {
+        let mut simulation = Simulation {
+            state: state.clone(),
+            changes: ChangeTracker::new(state),
+            now: state.time,
+            pending: BTreeMap::new(),
+            order: BTreeSet::new(),
+            failed_nodes: BTreeSet::new(),
+            initial_timers: state.runtime.timers.clone(),
+            entries: 0,
+        };
+        let resources = state.runtime.resources.iter();
+        let in_progress = resources.filter(|(_, it)| it.may_be_running && it.state != ResourceState::Online);
+        in_progress.for_each(|(id, _)| simulation.reschedule(*id));
+        simulation
+    }
+
+    pub fn now(&self) -> ClusterTime {
+        self.now
+    }
+
+    pub fn apply(&mut self, command: impl Into<LogCommand>) -> Option<Result<Reply, Refusal>> {
+        self.entries += 1;
+        let entry = self.state.hypothetical_entry(self.now, command.into());
+        let index = self.state.index + 1;
+        let outcome = self.state.apply(index, &entry);
+        outcome.touched.iter().for_each(|id| self.reschedule(*id));
+        self.changes.observe(&self.state, &outcome.touched, self.now);
+        self.complete_memory_copies();
+        outcome.reply
+    }
+
+    /// They run meanwhile, so it does not matter how long that takes.
+    fn complete_memory_copies(&mut self) {
+        for (node, resource, attempt) in self.state.memory_copies() {
+            if let Some(incarnation) =
+                self.state.active_incarnation(node).filter(|_| !self.failed_nodes.contains(&node))
+            {
+                let problem = String::new();
+                self.apply(MemberCommand::MemoryCopied { node, incarnation, resource, attempt, problem });
+            }
+        }
+    }
+
+    /// Goes on until everything is at rest; `false` when it never is.
+    pub fn settle(&mut self) -> bool {
+        while self.entries < ENTRIES_MAX {
+            match self.next() {
+                Some(next) if !self.pending.is_empty() || self.is_waiting() => self.process(next),
+                _ => return true,
+            }
+        }
+        false
+    }
+
+    /// The machines fail now.
+    pub fn fail_nodes(&mut self, nodes: &[NodeId], noticed_ms: u64) {
+        self.failed_nodes.extend(nodes);
+        let unsent: Vec<ResourceId> =
+            self.pending.iter().filter(|(_, report)| nodes.contains(&report.node)).map(|(id, _)| *id).collect();
+        unsent.into_iter().for_each(|id| self.unschedule(id));
+        for node in nodes {
+            self.changes.mark_lost(&self.state, &self.state.groups_owned_by(*node), self.now);
+        }
+        self.advance(self.now.plus_ms(noticed_ms));
+        let (cause, silent_ms) = (DownCause::LeaseExpired, u32::try_from(noticed_ms).unwrap_or(u32::MAX));
+        for node in nodes {
+            if let Some(incarnation) = self.state.active_incarnation(*node) {
+                self.apply(MemberCommand::Down { node: *node, incarnation, cause, silent_ms });
+            }
+        }
+    }
+
+    /// The service moves its groups away, as far as it may, and ends with what is left.
+    pub fn stop_service(&mut self, node: NodeId) {
+        let Some(incarnation) = self.state.active_incarnation(node) else { return };
+        self.apply(MemberCommand::Stopping { node, incarnation });
+        self.settle();
+        let left: BTreeSet<(GroupId, Epoch)> =
+            self.state.assignments(node).iter().map(|wanted| (wanted.group, wanted.group_epoch)).collect();
+        let (cause, groups) = (ReleaseCause::Stopped, left.into_iter().collect());
+        self.apply(MemberCommand::Released { node, incarnation, cause, groups });
+    }
+
+    /// Time passes, with all that happens in it.
+    fn advance(&mut self, to: ClusterTime) {
+        while let Some(next) = self.next().filter(|next| next.at() <= to && self.entries < ENTRIES_MAX) {
+            self.process(next);
+        }
+        self.now = self.now.max(to);
+    }
+
+    fn next(&self) -> Option<NextEvent> {
+        let report_at = self.order.first().map(|(at, ..)| *at);
+        match (report_at, self.state.next_due()) {
+            // A report at the last moment is in time.
+            (Some(at), due) if due.is_none_or(|due| at <= due) => Some(NextEvent::Report(at)),
+            (_, due) => due.map(NextEvent::Tick),
+        }
+    }
+
+    fn process(&mut self, next: NextEvent) {
+        self.now = self.now.max(next.at());
+        match next {
+            NextEvent::Report(at) => self.send_reports(at),
+            NextEvent::Tick(_) => drop(self.apply(LogCommand::Tick)),
+        }
+    }
+
+    /// Something that the play has brought about begins by itself before long.
+    fn is_waiting(&self) -> bool {
+        let until = self.now.plus_ms(SETTLE_TIMEOUT_MS);
+        let soon = self.state.runtime.timers.iter().take_while(|(at, _)| *at <= until);
+        soon.into_iter().any(|due| may_start_something(due.1) && !self.initial_timers.contains(due))
+    }
+
+    /// One host says all that it has to say at this moment.
+    fn send_reports(&mut self, at: ClusterTime) {
+        let Some(&(_, node, _)) = self.order.first() else { return };
+        let of_host = self.order.iter().take_while(|(when, of, _)| (*when, *of) == (at, node));
+        let due_resources: Vec<ResourceId> = of_host.map(|(.., id)| *id).collect();
+        let mut reports = Vec::with_capacity(due_resources.len());
+        for id in due_resources {
+            if let Some(report) = self.pending.get(&id).copied() {
+                reports.extend(self.build_report(id, report));
+            }
+            self.unschedule(id);
+        }
+        if let Some(incarnation) = self.state.active_incarnation(node) {
+            self.apply(LogCommand::Reports(Reports { node, incarnation, reports }));
+        }
+    }
+
+    fn build_report(&self, resource: ResourceId, report: PendingReport) -> Option<ResourceReport> {
+        let runtime = self.state.resource_runtime(resource)?;
+        Some(ResourceReport {
+            resource,
+            epoch: runtime.epoch,
+            attempt: report.attempt,
+            sequence: runtime.report_sequence + 1,
+            status: report.status,
+            code: 0,
+            message: String::new(),
+            ages: ReportAges::default(),
+            file: None,
+        })
+    }
+
+    /// What is wanted of a host for the resource may have changed.
+    fn reschedule(&mut self, id: ResourceId) {
+        let report = self.next_report(id);
+        let same =
+            |known: &PendingReport| report.is_some_and(|report| PendingReport { at: known.at, ..report } == *known);
+        if self.pending.get(&id).is_some_and(same) {
+            return;
+        }
+        self.unschedule(id);
+        if let Some(report) = report {
+            self.pending.insert(id, report);
+            self.order.insert((report.at, report.node, id));
+        }
+    }
+
+    fn unschedule(&mut self, id: ResourceId) {
+        if let Some(report) = self.pending.remove(&id) {
+            self.order.remove(&(report.at, report.node, id));
+        }
+    }
+
+    fn next_report(&mut self, id: ResourceId) -> Option<PendingReport> {
+        let (node, wanted) = self.state.assignment_for(id)?;
+        let runtime = self.state.resource_runtime(id)?;
+        let (status, took_ms) = match (wanted.demand, runtime.state) {
+            (Demand::Run, ResourceState::OnlinePending) if self.state.resumes_migration(id, wanted.attempt, node) => {
+                (ReportStatus::Online, Some(0))
+            }
+            (Demand::Stop, _) if self.state.is_copied(id) => (ReportStatus::HandedOver, Some(0)),
+            (Demand::Run, ResourceState::OnlinePending) => (ReportStatus::Online, runtime.durations.start_ms),
+            (Demand::Run | Demand::Wait, _) => return None,
+            (Demand::Stop, _) => (ReportStatus::Offline, runtime.durations.stop_ms),
+            (Demand::Terminate, _) => (ReportStatus::Gone, Some(0)),
+        };
+        if self.failed_nodes.contains(&node) {
+            return None;
+        }
+        if took_ms.is_none() {
+            self.changes.mark_untimed(wanted.group);
+        }
+        let at = runtime.durations.pending_since.plus_ms(took_ms.unwrap_or(0).into());
+        // It has succeeded the last time, so it is in time now.
+        let at = runtime.pending_until.map_or(at, |until| at.min(until)).max(self.now);
+        Some(PendingReport { at, node, attempt: wanted.attempt, status })
+    }
+}
+
+/// Whether groups or resources start when it is due, or may.
+fn may_start_something(timer: Timer) -> bool {
+    match timer {
+        Timer::Recovery(_)
+        | Timer::ProviderWait(_)
+        | Timer::SetReady(_)
+        | Timer::PreferredWait
+        | Timer::StartLevel
+        | Timer::StartDelay(_)
+        | Timer::LeftoverWait(_) => true,
+        Timer::Pending(_) | Timer::LeaseLength | Timer::HandOverLease(_) | Timer::Quarantine(_) | Timer::LocalHour => {
+            false
+        }
+    }
+}

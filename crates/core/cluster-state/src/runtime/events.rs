@@ -1,0 +1,113 @@
+//! What causes are made of: names, lengths of time, and why something happened.
+
+use crate::apply::Apply;
+use crate::command::DownCause;
+use crate::outcome::Level;
+use crate::state::State;
+use api::keys::Object;
+use model::message::{CountUnit, NamedObject};
+use model::{GroupId, Message, MessageArg, NodeId, ReleaseCause, ResourceId, message};
+
+pub(super) fn name_of_node(state: &State, node: NodeId) -> NamedObject {
+    state.named(&Object::Node(node))
+}
+
+pub(super) fn name_of_group(state: &State, group: GroupId) -> NamedObject {
+    state.named(&Object::Group(group))
+}
+
+pub(super) fn name_of_resource(state: &State, resource: ResourceId) -> NamedObject {
+    state.named(&Object::Resource(resource))
+}
+
+pub(super) fn duration(ms: u64) -> MessageArg {
+    MessageArg::Milliseconds(ms)
+}
+
+pub(super) fn counted(number: usize, of: CountUnit) -> MessageArg {
+    MessageArg::Count(number as u64, of)
+}
+
+/// Why nothing of a node's incarnation can be running any more, told of the node and of its groups.
+pub(crate) struct IncarnationEnd {
+    pub level: Level,
+    pub rule: &'static str,
+    /// A sentence about the node.
+    pub node_message: Message,
+    /// The half of a sentence after "because", about its groups.
+    pub group_reason: Message,
+}
+
+pub(super) fn describe_down(node: &NamedObject, cause: DownCause) -> IncarnationEnd {
+    let (node_message, group_reason) = match cause {
+        DownCause::LeaseExpired => (message!(ItWasSilent), message!(NodeWasSilent { node })),
+        DownCause::Restarted => (message!(ItsServiceStartedAnew), message!(ServiceStartedAnew { node })),
+    };
+    IncarnationEnd {
+        level: Level::Error,
+        rule: "leases 6",
+        node_message: message!(NodeIsDownBecause { node, of_node: node_message }),
+        group_reason,
+    }
+}
+
+pub(super) fn describe_power_off(node: &NamedObject) -> IncarnationEnd {
+    let (node_message, group_reason) = (message!(ItsMachineIsOff), message!(MachineIsOff { node }));
+    IncarnationEnd {
+        level: Level::Error,
+        rule: "policies 22.4",
+        node_message: message!(NodeIsDownBecause { node, of_node: node_message }),
+        group_reason,
+    }
+}
+
+pub(super) fn describe_release(node: &NamedObject, cause: ReleaseCause) -> IncarnationEnd {
+    let (level, node_message, group_reason) = match cause {
+        ReleaseCause::ServiceDied => (Level::Error, message!(ItsServiceDied), message!(ServiceDied { node })),
+        ReleaseCause::LeaseEnded => (Level::Error, message!(ItLostItsLease), message!(NodeLostLease { node })),
+        ReleaseCause::Stopped => {
+            (Level::Information, message!(ItsServiceWasStopped), message!(ServiceWasStopped { node }))
+        }
+    };
+    IncarnationEnd {
+        level,
+        rule: "leases 9",
+        node_message: message!(NodeIsDownReleased { node, of_node: node_message }),
+        group_reason,
+    }
+}
+
+impl Apply<'_> {
+    pub(super) fn record_node(
+        &mut self,
+        level: Level,
+        node: NodeId,
+        rule: &str,
+        text: Message,
+        refused: Vec<(NodeId, Message)>,
+    ) {
+        self.record(level, self.state.subject(&Object::Node(node)), rule, text, refused);
+    }
+
+    pub(super) fn record_group(
+        &mut self,
+        level: Level,
+        group: GroupId,
+        rule: &str,
+        text: Message,
+        refused: Vec<(NodeId, Message)>,
+    ) {
+        self.record(level, self.state.subject(&Object::Group(group)), rule, text, refused);
+    }
+
+    pub(super) fn record_resource(
+        &mut self,
+        level: Level,
+        resource: ResourceId,
+        rule: &str,
+        text: Message,
+        refused: Vec<(NodeId, Message)>,
+    ) {
+        self.record(level, self.state.subject(&Object::Resource(resource)), rule, text, refused);
+    }
+}

@@ -1,0 +1,184 @@
+//! What a node may have left running when its life ended: services that a resource had others start, as with `systemctl start`
+//! (leases 20). Only the resource's own `terminate` ends them. So the group goes to another node and waits there, until `terminate` has
+//! had its time on the old one, or the remains are known to be gone. A file system that may still be mounted there is waited for however long it
+//! takes: the kernel writes its cache after all processes are gone, and two nodes that write to one disk destroy what is on it. Where a disk takes
+//! reservations its next owner keeps the old node from it, and no group waits (leases 25).
+
+use crate::apply::Apply;
+use crate::next_command::node_command;
+use crate::outcome::{Level, Reply};
+use crate::runtime::events::{duration, name_of_group, name_of_node};
+use crate::runtime::nodes::lifecycle::no_such_node;
+use crate::state::State;
+use model::Message;
+use model::release::TERMINATE_TIMEOUT;
+use model::{
+    ClusterTime, Epoch, GroupId, Incarnation, NOT_RELEASED, NodeId, Refused, ResourceId, Version, Win32Code, message,
+};
+use resource_types::{Leftover, ResourceSettings};
+
+/// Something of the group may still run on this node, outside the processes of its resource host.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct LeftoverWait {
+    pub node: NodeId,
+    /// `terminate` has had its time by then. `None`: only the node's next life or an administrator ends the wait.
+    pub until: Option<ClusterTime>,
+    /// The node fell silent with something exclusive of the group, such as a mounted file system, and `terminate` may never have been called.
+    pub mounted: bool,
+}
+
+impl Apply<'_> {
+    /// The group has left the node whose life ended, and is not to start anywhere yet.
+    pub(crate) fn wait_for_leftovers(&mut self, group: GroupId, wait: LeftoverWait) {
+        self.change_group(group, |group| group.leftover_wait = Some(wait));
+        let (name, node) = (name_of_group(self.state, group), name_of_node(self.state, wait.node));
+        let (level, rule, text) = match wait.until {
+            Some(until) => {
+                let limit = duration(until.since_ms(self.state.time));
+                let text = message!(GroupWaitsForTerminate { group: name, limit, node });
+                (Level::Information, "policies 22.1", text)
+            }
+            None => {
+                let next = node_command("confirm-off", &node);
+                match wait.mounted {
+                    true => (Level::Error, "policies 22.7", message!(GroupWaitsForMount { group: name, node, next })),
+                    false => {
+                        let text = message!(GroupNotStartedAfterTerminateFailed { group: name, node, next });
+                        (Level::Error, "policies 22.2", text)
+                    }
+                }
+            }
+        };
+        self.record_group(level, group, rule, text, Vec::new());
+    }
+
+    pub(crate) fn leftover_wait_expired(&mut self, group: GroupId) {
+        self.change_group(group, |group| group.leftover_wait = None);
+    }
+
+    /// A node joins only when its resource host has ended what an earlier life left (leases 21).
+    pub(crate) fn clear_leftovers_on(&mut self, node: NodeId, why: Message) {
+        for group in self.state.groups_with_leftovers_on(node) {
+            self.change_group(group, |group| group.leftover_wait = None);
+            let text = message!(GroupMayStart { group: name_of_group(self.state, group), why });
+            self.record_group(Level::Information, group, "policies 22", text, Vec::new());
+        }
+    }
+
+    /// What another life of the node saw is old news, and of a resource that is gone none at all.
+    pub(crate) fn record_run_outside_cluster(
+        &mut self,
+        node: NodeId,
+        incarnation: Incarnation,
+        resource: ResourceId,
+        service: &str,
+    ) -> Result<Reply, Refused> {
+        let is_active = self.state.active_incarnation(node) == Some(incarnation);
+        if let Some(name) = self.state.config.resources.get(&resource).map(|config| config.name.clone())
+            && is_active
+        {
+            let text = message!(ServiceRanBeside { service, node: name_of_node(self.state, node), resource: name });
+            self.record_resource(Level::Warning, resource, "policies 22.5", text, Vec::new());
+        }
+        Ok(Reply::Done)
+    }
+
+    /// An administrator says that the machine is off. Refuses 5056 for a node that is a member.
+    pub(crate) fn confirm_node_off(&mut self, node: NodeId) -> Result<Reply, Refused> {
+        let Some(runtime) = self.state.runtime.nodes.get(&node) else { return Err(no_such_node(node)) };
+        let name = name_of_node(self.state, node);
+        if runtime.incarnation.is_some() {
+            let message = message!(MachineIsNotOff { node: name, state: runtime.state });
+            return Err(Refused::new(Win32Code::ERROR_CLUSTER_NODE_UP, message).next(node_command("show", &name)));
+        }
+        self.clear_leftovers_on(node, message!(AdministratorSaysOff { node: name }));
+        Ok(Reply::Done)
+    }
+}
+
+impl State {
+    /// What the end of its owner's life leaves of a group. `released`: the last words of the resource host, if it had any.
+    pub(crate) fn leftover_wait_for(
+        &self,
+        group: GroupId,
+        released: Option<&[(GroupId, Epoch)]>,
+    ) -> Option<LeftoverWait> {
+        if self.config.cluster.version < Version::SECOND {
+            return None;
+        }
+        let node = self.group(group).owner;
+        if let Some(groups) = released {
+            return groups.contains(&(group, NOT_RELEASED)).then_some(LeftoverWait {
+                node,
+                until: None,
+                mounted: false,
+            });
+        }
+        let running = || self.resources_of(group).iter().filter(|id| self.resource(**id).may_be_running);
+        if running().any(|id| self.leftover(*id) == Leftover::Exclusive) {
+            return Some(LeftoverWait { node, until: None, mounted: true });
+        }
+        let waited_for = running().filter(|id| self.leftover(**id) == Leftover::Service);
+        // One resource after the other (leases 20).
+        let limit_ms: u64 = waited_for.map(|id| u64::from(self.terminate_limit_ms(*id))).sum();
+        (limit_ms > 0).then(|| LeftoverWait { node, until: Some(self.time.plus_ms(limit_ms)), mounted: false })
+    }
+
+    /// How long `terminate` may take for what the resource had others start; 0 when nothing can be left.
+    pub(crate) fn terminate_limit_ms(&self, resource: ResourceId) -> u32 {
+        let config = self.config.resource(resource);
+        let leftover = self.leftover(resource);
+        // Asked of every resource of a node: most leave nothing.
+        if leftover == Leftover::Nothing {
+            return 0;
+        }
+        leftover.terminate_limit_ms(self.explicit_private(resource, TERMINATE_TIMEOUT), config.deadlock_timeout_ms)
+    }
+
+    fn leftover(&self, resource: ResourceId) -> Leftover {
+        self.leftover_at(resource, self.version())
+    }
+
+    /// What the resource may leave, by the rules of a functional level.
+    pub fn leftover_at(&self, resource: ResourceId, version: Version) -> Leftover {
+        let config = self.config.resource(resource);
+        if !config.of_type.starts_elsewhere {
+            return Leftover::Nothing;
+        }
+        let property = |name: &str| self.explicit_private(resource, name);
+        ResourceSettings { type_name: &config.type_name, level: version.level.into(), property: &property }.leftover()
+    }
+
+    /// Whether a group waits for more than `ms` until what it may have left on the node is gone.
+    pub fn waits_for_leftovers_on(&self, node: NodeId, ms: u64) -> bool {
+        let left =
+            self.runtime.groups.values().filter_map(|group| group.leftover_wait).filter(|left| left.node == node);
+        left.map(|left| left.until).any(|until| until.is_none_or(|until| until.since_ms(self.time) > ms))
+    }
+
+    fn groups_with_leftovers_on(&self, node: NodeId) -> Vec<GroupId> {
+        let left =
+            self.runtime.groups.iter().filter(|(_, group)| group.leftover_wait.is_some_and(|left| left.node == node));
+        left.map(|(id, _)| *id).collect()
+    }
+
+    /// Refuses ERROR_INVALID_STATE 5023: once the node is gone it could not be confirmed any more that it is off.
+    pub(crate) fn check_node_has_no_leftovers(&self, node: NodeId) -> Result<(), Refused> {
+        let indefinite = |group: GroupId| self.group(group).leftover_wait.filter(|wait| wait.is_indefinite());
+        let groups = self.groups_with_leftovers_on(node);
+        let found = groups.into_iter().find_map(|group| Some((group, indefinite(group)?)));
+        let Some((group, wait)) = found else { return Ok(()) };
+        let (name, node) = (name_of_group(self, group), name_of_node(self, node));
+        let message = match wait.mounted {
+            true => message!(MountMayBeLeftOnNode { node, group: name }),
+            false => message!(TerminateFailedOnNode { node, group: name }),
+        };
+        Err(Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(node_command("confirm-off", &node)))
+    }
+}
+
+impl LeftoverWait {
+    fn is_indefinite(self) -> bool {
+        self.until.is_none()
+    }
+}

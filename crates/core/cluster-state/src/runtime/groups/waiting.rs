@@ -1,0 +1,242 @@
+//! Why a group whose resources are wanted online is not being started: the one place that answers it.
+//!
+//! Reconciliation asks [`State::start_obstacle`] before it starts anything of a group, and the views of a group ask
+//! [`State::waiting`]. Both answers follow from the state and are stored nowhere, so a reason ends by itself as soon as
+//! what it looks at has changed. Two kinds:
+//!
+//! - An obstacle of the owner holds back every start, also the restart of one resource of a group that runs.
+//! - Every other one holds back the start of a *group* only. A group that has [`GroupRuntime::started`] is not asked again until
+//!   it was offline or changed its owner: what its policies meant for its start does not stop it later.
+//!
+//! A group that waits has to be looked at again when its reason ends. Code that changes what a reason depends on marks the groups
+//! that may wait for it as dirty, in the same entry; a reason that ends by time has a [`super::Timer`] that stands as long as the
+//! reason does, and marks them when it is due. To add a reason, add a variant with its words, rule and bit, ask for it in
+//! [`State::start_obstacle`], and see to the waking.
+
+use super::super::{GroupRuntime, Hold, LeftoverWait, Provider, StartStage};
+use crate::next_command::node_command;
+use crate::runtime::events::{duration, name_of_group, name_of_node};
+use crate::runtime::placement::Unsuitable;
+use crate::state::State;
+use model::Message;
+use model::{ClusterTime, GroupId, NodeId, NodeState, ResourceState, message};
+
+/// Bits of CLUSGRP_STATUS.
+mod status {
+    pub const PREEMPTED: u64 = 0x2;
+    pub const PHYSICAL_RESOURCES_LACKING: u64 = 0x8;
+    pub const WAITING_TO_START: u64 = 0x10;
+    pub const OFFLINE_DUE_TO_ANTIAFFINITY_CONFLICT: u64 = 0x40;
+    pub const WAITING_FOR_DEPENDENCIES: u64 = 0x1000;
+}
+
+/// Why a group is not started.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum WaitReason {
+    /// The cluster has started, and the group prefers this node, which is down, to all that are Up (policies 7.10).
+    ForNode { node: NodeId, until: ClusterTime },
+    /// The cluster has started, and groups of higher priority are being started (policies 8.11).
+    ForTurn,
+    /// Its GroupStartDelay is not over (policies 8.12).
+    StartDelay(ClusterTime),
+    /// Its owner is down and no other node can take it (policies 9.15).
+    OwnerDown(NodeId),
+    /// Nothing goes online on a paused node (policies 12.3).
+    OwnerPaused(NodeId),
+    /// Nothing goes online in a cluster that is shut down (policies 12.35).
+    ShutDown,
+    /// It made room for this group of higher priority (policies 8.15).
+    Preempted(GroupId),
+    /// Parked: no node is Up that can run it (policies 9.16).
+    Parked,
+    /// What it depends on is not ready (policies 11.1).
+    Provider(Provider),
+    /// The start of the cluster, or the end of its owner, left it offline; only a request starts it (policies 8). Never an
+    /// obstacle: the resources themselves are held.
+    Held(Hold),
+    /// Something of it may still run on the node that it has left (policies 22).
+    Leftovers(LeftoverWait),
+    /// Parked: every node that could run it has a group that is anti-affine to it, and the classes are enforced (policies 9.25).
+    AntiAffinity,
+    /// Parked: affinity rules stand against every node that could run it (policies 9.36).
+    Affinity,
+    /// Parked: groups of lower priority are being taken offline on this node, to make room for it (policies 8.13).
+    Preempting(NodeId),
+    /// Parked: no node that could run it has room for it (policies 9.22).
+    NoCapacity,
+}
+
+impl WaitReason {
+    /// The bits of CLUSGRP_STATUS in StatusInformation; 0 for a reason that has none there.
+    pub fn status_bits(&self) -> u64 {
+        match self {
+            WaitReason::ForNode { .. } | WaitReason::ForTurn | WaitReason::StartDelay(_) | WaitReason::Leftovers(_) => {
+                status::WAITING_TO_START
+            }
+            WaitReason::OwnerDown(_)
+            | WaitReason::OwnerPaused(_)
+            | WaitReason::ShutDown
+            | WaitReason::Parked
+            | WaitReason::Held(_) => 0,
+            WaitReason::Preempted(_) => status::PREEMPTED,
+            WaitReason::NoCapacity | WaitReason::Preempting(_) => status::PHYSICAL_RESOURCES_LACKING,
+            WaitReason::Provider(_) => status::WAITING_FOR_DEPENDENCIES,
+            WaitReason::AntiAffinity | WaitReason::Affinity => status::OFFLINE_DUE_TO_ANTIAFFINITY_CONFLICT,
+        }
+    }
+
+    pub fn rule(&self) -> &'static str {
+        match self {
+            WaitReason::ForNode { .. } => "policies 7.10",
+            WaitReason::ForTurn => "policies 8.11",
+            WaitReason::StartDelay(_) => "policies 8.12",
+            WaitReason::OwnerDown(_) => "policies 9.15",
+            WaitReason::OwnerPaused(_) => "policies 12.3",
+            WaitReason::ShutDown => "policies 12.35",
+            WaitReason::Preempted(_) => "policies 8.15",
+            WaitReason::Parked => "policies 9.16",
+            WaitReason::Provider(_) => "policies 11.1",
+            WaitReason::Held(Hold::PersistentStateIgnored) => "policies 8.8",
+            WaitReason::Held(Hold::ColdStart) => "policies 8.5",
+            WaitReason::Held(Hold::NoAutomaticStart | Hold::Restarting) => "policies 8.3",
+            WaitReason::Leftovers(_) => "policies 22",
+            WaitReason::AntiAffinity => "policies 9.25",
+            WaitReason::Affinity => "policies 9.36",
+            WaitReason::Preempting(_) => "policies 8.13",
+            WaitReason::NoCapacity => "policies 9.22",
+        }
+    }
+}
+
+impl State {
+    /// What speaks against starting anything of the group now; `None` if nothing does. Its possible owners and what single
+    /// resources wait for are not looked at. Costs no more in a large cluster than in a small one.
+    pub fn start_obstacle(&self, group: GroupId) -> Option<WaitReason> {
+        self.start_obstacle_of(group, self.group(group))
+    }
+
+    pub(crate) fn start_obstacle_of(&self, group: GroupId, runtime: &GroupRuntime) -> Option<WaitReason> {
+        if let Some(leftovers) = runtime.leftover_wait {
+            return Some(WaitReason::Leftovers(leftovers));
+        }
+        // A group that waits for a node may have an owner that is down.
+        if let Some(wait) = self.start_wait(group, runtime) {
+            return Some(wait);
+        }
+        if let Some(by) = runtime.preempted_by {
+            return Some(WaitReason::Preempted(by));
+        }
+        if let Some(obstacle) = self.owner_obstacle(runtime) {
+            return Some(obstacle);
+        }
+        if runtime.started {
+            return None;
+        }
+        // Reasons that hold back the start of a group, the first that applies.
+        self.provider_obstacle(group).map(WaitReason::Provider)
+    }
+
+    fn start_wait(&self, group: GroupId, runtime: &GroupRuntime) -> Option<WaitReason> {
+        match runtime.starting?.stage {
+            StartStage::ForNode => {
+                let (node, until) = (self.awaited_node(group)?, self.runtime.startup.preferred_until?);
+                Some(WaitReason::ForNode { node, until })
+            }
+            StartStage::ForTurn => Some(WaitReason::ForTurn),
+            StartStage::Delayed(until) => Some(WaitReason::StartDelay(until)),
+            StartStage::InProgress => None,
+        }
+    }
+
+    fn owner_obstacle(&self, group: &GroupRuntime) -> Option<WaitReason> {
+        match self.node_state(group.owner) {
+            _ if self.is_shut_down(group.owner) => Some(WaitReason::ShutDown),
+            NodeState::Up if group.parked => Some(WaitReason::Parked),
+            NodeState::Up => None,
+            NodeState::Paused if group.parked => Some(WaitReason::Parked),
+            NodeState::Paused => Some(WaitReason::OwnerPaused(group.owner)),
+            _ => Some(WaitReason::OwnerDown(group.owner)),
+        }
+    }
+
+    /// What a group waits for of which something is wanted online and does not run; `None` for every other group.
+    pub fn waiting(&self, group: GroupId) -> Option<WaitReason> {
+        if self.group(group).moving.is_some() || self.config.group(group).deleting {
+            return None;
+        }
+        let mut held = None;
+        let mut missing = false;
+        for member in self.members_of(self.config.group(group)).filter(|member| member.desired_online) {
+            let resource = member.runtime;
+            if matches!(resource.state, ResourceState::Offline | ResourceState::Failed) {
+                held = held.or(resource.hold.filter(|hold| *hold != Hold::Restarting));
+                missing |= resource.hold.is_none();
+            }
+        }
+        let obstacle = if missing { self.start_obstacle(group) } else { None };
+        let obstacle = match obstacle {
+            Some(WaitReason::Parked) => Some(self.parking_reason(group)),
+            other => other,
+        };
+        obstacle.or(held.map(WaitReason::Held))
+    }
+
+    /// What keeps a parked group from the nodes that could run it but for their company. Looks at every node.
+    fn parking_reason(&self, group: GroupId) -> WaitReason {
+        if let Some(preemption) = &self.group(group).preemption {
+            return WaitReason::Preempting(preemption.node);
+        }
+        let eligible = self.config.nodes.keys().copied().filter(|node| self.unsuitable(group, *node).is_none());
+        let because = eligible.filter_map(|node| match self.obstacle(group, node, false)? {
+            Unsuitable::AntiAffinity { .. } => Some(WaitReason::AntiAffinity),
+            Unsuitable::Affinity { .. } | Unsuitable::Companion { .. } => Some(WaitReason::Affinity),
+            Unsuitable::LacksCapacity { .. } => Some(WaitReason::NoCapacity),
+            _ => None,
+        });
+        because.max_by_key(|waiting| waiting.status_bits()).unwrap_or(WaitReason::Parked)
+    }
+
+    /// What a group waits for, as a sentence about it without its full stop.
+    pub fn describe_wait(&self, waiting: &WaitReason) -> Message {
+        let left = |until: &ClusterTime| duration(until.since_ms(self.time).div_ceil(1_000) * 1_000);
+        match waiting {
+            WaitReason::ForNode { node, until } => {
+                let node = name_of_node(self, *node);
+                message!(PrefersNodeThatIsDown { node, time: left(until) })
+            }
+            WaitReason::ForTurn => message!(HigherPriorityStartsFirst),
+            WaitReason::StartDelay(until) => message!(GroupStartDelayGoesOn { time: left(until) }),
+            WaitReason::OwnerDown(node) => message!(ItsOwnerIsDown { node: name_of_node(self, *node) }),
+            WaitReason::OwnerPaused(node) => message!(ItsOwnerIsPaused { node: name_of_node(self, *node) }),
+            WaitReason::ShutDown => message!(TheClusterIsShutDown),
+            WaitReason::Preempted(by) => message!(MadeRoomForGroup { group: name_of_group(self, *by) }),
+            WaitReason::Parked => message!(NoNodeIsUpForIt),
+            WaitReason::Provider(provider) => self.describe_provider_wait(*provider),
+            WaitReason::Held(hold) => {
+                let why = match hold {
+                    Hold::PersistentStateIgnored => message!(PersistentStatesWereIgnored),
+                    Hold::ColdStart => message!(ItsColdStartSettingIsOne),
+                    Hold::NoAutomaticStart | Hold::Restarting => message!(ItsPriorityIsZero),
+                };
+                message!(ARequestStartsIt { why })
+            }
+            WaitReason::Leftovers(LeftoverWait { node, until: Some(until), .. }) => {
+                message!(TerminateIsAtWork { node: name_of_node(self, *node), time: left(until) })
+            }
+            WaitReason::Leftovers(LeftoverWait { node, until: None, mounted }) => {
+                let node = name_of_node(self, *node);
+                let next = node_command("confirm-off", &node);
+                match mounted {
+                    true => message!(MountMayBeThere { node, next }),
+                    false => message!(TerminateFailedThere { node, next }),
+                }
+            }
+            WaitReason::AntiAffinity => message!(AntiAffinityEverywhere),
+            WaitReason::Affinity => message!(AffinityRulesKeepItOff),
+            WaitReason::Preempting(node) => {
+                message!(RoomIsMadeOn { node: name_of_node(self, *node) })
+            }
+            WaitReason::NoCapacity => message!(NoNodeHasRoom),
+        }
+    }
+}

@@ -1,0 +1,131 @@
+//! A service is replaced by another program while its host goes on: the lease of that one incarnation is longer meanwhile
+//! (leases 12, 17).
+//!
+//! Never here: who may be granted what; `membership` asks [`crate::view::MembershipInfo`].
+
+use super::super::{NodeRuntime, Timer};
+use crate::apply::Apply;
+use crate::next_command::node_command;
+use crate::outcome::{Level, Reply};
+use crate::runtime::events::{duration, name_of_node};
+use model::{ClusterTime, Incarnation, NodeId, Refused, Win32Code, message};
+
+/// H may not be longer: it is what the others wait if the machine dies in these seconds (leases 12).
+pub const HAND_OVER_MS_MAX: u64 = 10_000;
+
+/// The lease length of one incarnation, beside the cluster's.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct HandOverLease {
+    /// Counts the hand-overs of the incarnation, from 1: a late copy of an earlier request begins nothing.
+    pub number: u32,
+    /// H, while the incarnation hands over: it is granted this, in place of a shorter L.
+    pub current_ms: Option<u64>,
+    /// The longest that was granted to it and may still be running.
+    pub longest_ms: u64,
+    /// With `current_ms`: the hand-over ends by itself. Without: no lease of `longest_ms` runs any more. Each is twice that length
+    /// after the change, as with any change of L.
+    pub until: ClusterTime,
+}
+
+impl Apply<'_> {
+    /// The service of this incarnation wants to become another program. Refuses 5023 for another incarnation than the active
+    /// one, 87 for a length of nothing or above [`HAND_OVER_MS_MAX`].
+    pub(crate) fn start_hand_over(
+        &mut self,
+        node: NodeId,
+        incarnation: Incarnation,
+        number: u32,
+        lease_ms: u64,
+    ) -> Result<Reply, Refused> {
+        self.check_active(node, incarnation)?;
+        if lease_ms == 0 || lease_ms > HAND_OVER_MS_MAX {
+            let message = message!(HandOverLeaseLength { hand_over_ms_max: HAND_OVER_MS_MAX, lease_ms });
+            return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message));
+        }
+        let before = self.state.runtime.nodes.get(&node).and_then(|node| node.hand_over_lease);
+        // Said again because there was no answer: that does not prolong it.
+        if before.is_some_and(|lease| lease.number >= number) {
+            return Ok(Reply::Done);
+        }
+        let longest_ms = lease_ms.max(before.map_or(0, |lease| lease.longest_ms));
+        let until = self.state.time.plus_ms(2 * longest_ms);
+        self.set_hand_over_lease(node, Some(HandOverLease { number, current_ms: Some(lease_ms), longest_ms, until }));
+        let (name, length) = (name_of_node(self.state, node), duration(lease_ms));
+        let text = message!(ServiceIsReplaced { node: name, length });
+        self.record_node(Level::Information, node, "leases 12", text, Vec::new());
+        Ok(Reply::Done)
+    }
+
+    /// The successor has a lease of its own, or there will be none. Refuses 5023 for another incarnation than the active one.
+    pub(crate) fn finish_hand_over(
+        &mut self,
+        node: NodeId,
+        incarnation: Incarnation,
+        number: u32,
+        version: &str,
+    ) -> Result<Reply, Refused> {
+        self.check_active(node, incarnation)?;
+        let Some(before) = self.state.runtime.nodes.get(&node).cloned() else { return Ok(Reply::Done) };
+        if before.version != version {
+            self.change_node(node, |runtime| runtime.version = version.into());
+        }
+        if before.hand_over_lease.is_some_and(|lease| lease.number == number && lease.current_ms.is_some()) {
+            self.restore_cluster_lease(node);
+            let name = name_of_node(self.state, node);
+            let text = message!(ServiceWasReplaced { node: name, version });
+            self.record_node(Level::Information, node, "leases 17", text, Vec::new());
+        }
+        Ok(Reply::Done)
+    }
+
+    fn check_active(&self, node: NodeId, incarnation: Incarnation) -> Result<(), Refused> {
+        if self.state.active_incarnation(node) == Some(incarnation) {
+            return Ok(());
+        }
+        let name = name_of_node(self.state, node);
+        let message = message!(NotMemberUnderIncarnation { node: name, incarnation });
+        Err(Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(node_command("show", &name)))
+    }
+
+    /// From now on the incarnation is granted the cluster's L, and waited for as if it had the longer one, until none of that
+    /// length can be running.
+    fn restore_cluster_lease(&mut self, node: NodeId) {
+        let Some(lease) = self.state.runtime.nodes.get(&node).and_then(|node| node.hand_over_lease) else { return };
+        let until = self.state.time.plus_ms(2 * lease.longest_ms);
+        self.set_hand_over_lease(node, Some(HandOverLease { current_ms: None, until, ..lease }));
+    }
+
+    /// A moment that [`HandOverLease::until`] names has come.
+    pub(crate) fn hand_over_lease_due(&mut self, node: NodeId) {
+        let lease = self.state.runtime.nodes.get(&node).and_then(|node| node.hand_over_lease);
+        if lease.is_none_or(|lease| lease.current_ms.is_none()) {
+            return self.set_hand_over_lease(node, None);
+        }
+        self.restore_cluster_lease(node);
+        let name = name_of_node(self.state, node);
+        let text = message!(ServiceReplacementWasNotSaid { node: name });
+        self.record_node(Level::Warning, node, "leases 17", text, Vec::new());
+    }
+
+    /// The only writer, for the timer's sake.
+    pub(crate) fn set_hand_over_lease(&mut self, node: NodeId, lease: Option<HandOverLease>) {
+        let before = self.state.runtime.nodes.get(&node).and_then(|node| node.hand_over_lease);
+        if before != lease {
+            let until = |lease: Option<HandOverLease>| lease.map(|lease| lease.until);
+            self.move_timer(Timer::HandOverLease(node), until(before), until(lease));
+            self.change_node(node, |runtime| runtime.hand_over_lease = lease);
+        }
+    }
+}
+
+impl NodeRuntime {
+    /// L for this incarnation: H in place of a shorter one.
+    pub(crate) fn lease_ms(&self, cluster_ms: u64) -> u64 {
+        self.hand_over_lease.and_then(|lease| lease.current_ms).unwrap_or(0).max(cluster_ms)
+    }
+
+    /// L* for this incarnation.
+    pub(crate) fn longest_lease_ms(&self, cluster_ms: u64) -> u64 {
+        self.hand_over_lease.map_or(0, |lease| lease.longest_ms).max(cluster_ms)
+    }
+}

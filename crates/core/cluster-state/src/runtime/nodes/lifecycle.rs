@@ -1,0 +1,310 @@
+//! Nodes join, leave, are paused, resumed and evicted (leases 6, 9, 10).
+
+use super::super::{GroupRuntime, NodeRuntime, StartKind, StartOptions};
+use crate::apply::Apply;
+use crate::command::{Adapter, DownCause};
+use crate::next_command::node_command;
+use crate::outcome::{Level, Reply};
+use crate::runtime::events::{IncarnationEnd, describe_down, describe_power_off, describe_release, name_of_node};
+use crate::state::State;
+use bytes::Bytes;
+use imbl::Vector;
+use model::{
+    Epoch, GroupId, Incarnation, NOT_RELEASED, NodeId, NodeState, Refused, ReleaseCause, Version, Win32Code, message,
+};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+impl NodeRuntime {
+    pub(crate) fn down() -> NodeRuntime {
+        NodeRuntime {
+            state: NodeState::Down,
+            incarnation: None,
+            release_key: Bytes::new(),
+            version: String::new(),
+            pid: 0,
+            hand_over_lease: None,
+            drain: None,
+            avoid_placement: false,
+            stopping: false,
+            shut_down: false,
+            unclean_exits: Vector::new(),
+            adapters: None,
+            unreachable_interfaces: BTreeSet::new(),
+            missing_volumes: BTreeMap::new(),
+            quarantine: None,
+        }
+    }
+
+    /// A life has ended; what is known of the node stays.
+    fn reset_incarnation(&mut self) {
+        *self = NodeRuntime {
+            drain: self.drain.take().filter(|_| !self.stopping),
+            avoid_placement: self.avoid_placement,
+            unclean_exits: std::mem::take(&mut self.unclean_exits),
+            quarantine: self.quarantine,
+            ..NodeRuntime::down()
+        };
+    }
+}
+
+impl Apply<'_> {
+    /// A new life of the node becomes a member. While an earlier one is active it is refused with 5023: a join proves
+    /// nothing about what that one left running (leases 10). While nodes stop because the cluster is shut down: 5022.
+    pub(crate) fn join_node(
+        &mut self,
+        node: NodeId,
+        incarnation: Incarnation,
+        release_key: &Bytes,
+        version: &str,
+        pid: u32,
+        start: StartOptions,
+    ) -> Result<Reply, Refused> {
+        let Some(runtime) = self.state.runtime.nodes.get(&node) else { return Err(no_such_node(node)) };
+        match runtime.incarnation {
+            Some(active) if active == incarnation => return Ok(Reply::Done),
+            Some(active) => {
+                let name = name_of_node(self.state, node);
+                let message = message!(EarlierIncarnationIsMember { node: name, active });
+                return Err(Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(node_command("show", &name)));
+            }
+            None => self.state.check_not_quarantined(node)?,
+        }
+        self.state.check_not_shutting_down()?;
+        let forming = self.state.runtime.nodes.values().all(|node| node.incarnation.is_none());
+        let paused = self.state.config.node(node).paused;
+        self.change_node(node, |runtime| {
+            runtime.state = if paused { NodeState::Paused } else { NodeState::Up };
+            runtime.incarnation = Some(incarnation);
+            runtime.release_key = release_key.clone();
+            runtime.version = version.into();
+            runtime.pid = pid;
+        });
+        self.forget_comparison(node);
+        let name = name_of_node(self.state, node);
+        self.clear_leftovers_on(node, message!(NodeHasJoinedAgain { node: name }));
+        let state = if paused { message!(PausedAsBefore) } else { message!(Up) };
+        let text = match forming {
+            true => message!(ClusterStarts { node: name, state }),
+            false => message!(NodeJoined { node: name, state }),
+        };
+        self.record_node(Level::Information, node, "", text, Vec::new());
+        if forming {
+            self.start_cluster(node, start);
+        } else {
+            self.node_available(node);
+            self.fail_back_to_joined(node);
+        }
+        Ok(Reply::Done)
+    }
+
+    /// The node's own groups may start, parked ones may find their place on it (policies 9.16), and others have waited for it
+    /// (policies 7.10).
+    pub(crate) fn node_available(&mut self, node: NodeId) {
+        self.obstacles_changed = true;
+        self.retry_drains();
+        self.dirty.extend(self.state.runtime.parked.iter().copied());
+        if let Some(groups) = self.state.runtime.owned.get(&node) {
+            self.dirty.extend(groups.iter().copied());
+        }
+        self.dirty.extend(self.state.groups_in(StartKind::ForNode));
+        self.dirty.extend(self.state.groups_failing_back_to(node));
+    }
+
+    /// The leader's proof by waiting (leases 6). Says nothing about another incarnation than the active one.
+    pub(crate) fn node_down(
+        &mut self,
+        node: NodeId,
+        incarnation: Incarnation,
+        cause: DownCause,
+        silent_ms: u32,
+    ) -> Result<Reply, Refused> {
+        if self.state.is_active(node, incarnation) {
+            let end = describe_down(&name_of_node(self.state, node), cause);
+            self.end_incarnation(node, end, silent_ms, None);
+            self.count_unclean_exit(node);
+        }
+        Ok(Reply::Done)
+    }
+
+    /// The resource host's own word that it let everything go and starts nothing again (leases 9). It ends the incarnation,
+    /// so it is taken only if it accounts for everything of which the state knows that the host started it.
+    pub(crate) fn node_released(
+        &mut self,
+        node: NodeId,
+        incarnation: Incarnation,
+        cause: ReleaseCause,
+        groups: &[(GroupId, Epoch)],
+    ) -> Result<Reply, Refused> {
+        if self.state.is_active(node, incarnation) && self.state.accounts_for_all(node, groups) {
+            let end = describe_release(&name_of_node(self.state, node), cause);
+            self.end_incarnation(node, end, 0, Some(groups));
+            if cause != ReleaseCause::Stopped {
+                self.count_unclean_exit(node);
+            }
+        }
+        Ok(Reply::Done)
+    }
+
+    /// Has no effect on an incarnation that began since: when the machine was switched on again, its host ended what was left.
+    pub(crate) fn node_powered_off(
+        &mut self,
+        node: NodeId,
+        incarnation: Option<Incarnation>,
+    ) -> Result<Reply, Refused> {
+        let Some(runtime) = self.state.runtime.nodes.get(&node) else { return Err(no_such_node(node)) };
+        if runtime.incarnation != incarnation || self.state.config.cluster.version < Version::SECOND {
+            return Ok(Reply::Done);
+        }
+        if incarnation.is_some() {
+            let end = describe_power_off(&name_of_node(self.state, node));
+            self.end_incarnation(node, end, 0, Some(&[]));
+            self.count_unclean_exit(node);
+        } else {
+            self.clear_leftovers_on(node, message!(MachineIsOff { node: name_of_node(self.state, node) }));
+        }
+        Ok(Reply::Done)
+    }
+
+    /// No process of the incarnation is left (R0): the node is Down and its groups go elsewhere. `released`: its host's last words.
+    fn end_incarnation(
+        &mut self,
+        node: NodeId,
+        end: IncarnationEnd,
+        silent_ms: u32,
+        released: Option<&[(GroupId, Epoch)]>,
+    ) {
+        self.set_hand_over_lease(node, None);
+        let links = self.state.link_states();
+        self.change_node(node, NodeRuntime::reset_incarnation);
+        self.report_link_changes(&links);
+        self.drains.insert(node);
+        if self.state.runtime.nodes.values().all(|node| node.incarnation.is_none()) {
+            self.abandon_start();
+        }
+        self.record_node(end.level, node, end.rule, end.node_message.clone(), Vec::new());
+        for group in self.state.by_priority(self.state.groups_owned_by(node)) {
+            let leftovers = self.state.leftover_wait_for(group, released);
+            self.start_failover_timing(group, silent_ms);
+            self.leave_dead_owner(group, &end);
+            if let Some(leftovers) = leftovers {
+                self.wait_for_leftovers(group, leftovers);
+            }
+        }
+    }
+
+    /// Nothing may go online on the node and nothing may move to it; what runs there stays (policies 12). Refuses 5050, 5070.
+    pub(crate) fn pause_node(&mut self, node: NodeId) -> Result<Reply, Refused> {
+        let name = name_of_node(self.state, node);
+        match self.state.node_state(node) {
+            NodeState::Up => {}
+            NodeState::Paused => {
+                let message = message!(NodeIsPausedAlready { node: name });
+                let next = node_command("resume", &name);
+                return Err(Refused::new(Win32Code::ERROR_CLUSTER_NODE_PAUSED, message).next(next));
+            }
+            _ => return Err(node_is_down(&name)),
+        }
+        self.write_node_paused(node, true);
+        self.change_node(node, |runtime| {
+            runtime.state = NodeState::Paused;
+            runtime.avoid_placement = false;
+        });
+        let text = message!(NodeWasPaused { node: name });
+        self.record_node(Level::Information, node, "policies 12", text, Vec::new());
+        Ok(Reply::Done)
+    }
+
+    /// Checks, and removes the node from the runtime; the configuration is removed by the caller after success. Refuses
+    /// 5042, 5939 for the last node, 5009 for an active one.
+    pub(crate) fn evict_node_runtime(&mut self, node: NodeId) -> Result<Reply, Refused> {
+        let Some(runtime) = self.state.runtime.nodes.get(&node) else { return Err(no_such_node(node)) };
+        if self.state.runtime.nodes.len() == 1 {
+            let name = name_of_node(self.state, node);
+            let message = message!(LastNodeCannotBeEvicted { node: name });
+            return Err(Refused::new(Win32Code::ERROR_CLUSTER_EVICT_INVALID_REQUEST, message).next("quorate node list"));
+        }
+        if runtime.incarnation.is_some() {
+            let name = name_of_node(self.state, node);
+            let message = message!(StopServiceBeforeEviction { node: name, state: runtime.state });
+            return Err(
+                Refused::new(Win32Code::ERROR_CANT_EVICT_ACTIVE_NODE, message).next(node_command("show", &name))
+            );
+        }
+        self.state.check_node_has_no_leftovers(node)?;
+        for group in self.state.groups_owned_by(node) {
+            self.leave_evicted_owner(group);
+        }
+        self.forget_node(node);
+        Ok(Reply::Done)
+    }
+
+    /// No group waits for the node any more.
+    fn forget_node(&mut self, node: NodeId) {
+        self.change_node(node, |runtime| runtime.quarantine = None);
+        self.state.runtime.nodes.remove(&node);
+        let drained = |(_, group): &(&GroupId, &Arc<GroupRuntime>)| group.drained_from == Some(node);
+        let groups: Vec<GroupId> = self.state.runtime.groups.iter().filter(drained).map(|(id, _)| *id).collect();
+        for group in groups {
+            self.change_group(group, |group| group.drained_from = None);
+        }
+    }
+
+    pub(crate) fn set_adapters(&mut self, node: NodeId, adapters: Vec<Adapter>) {
+        self.change_node(node, |runtime| runtime.adapters = Some(adapters));
+    }
+
+    pub(crate) fn node_added(&mut self, node: NodeId) {
+        self.state.runtime.nodes.insert(node, Arc::new(NodeRuntime::down()));
+        self.refresh_roster();
+    }
+}
+
+impl State {
+    fn is_active(&self, node: NodeId, incarnation: Incarnation) -> bool {
+        self.runtime.nodes.get(&node).is_some_and(|node| node.incarnation == Some(incarnation))
+    }
+
+    /// Groups of higher priority first: where there is not enough for all, they are served (policies 8.17).
+    fn by_priority(&self, mut groups: Vec<GroupId>) -> Vec<GroupId> {
+        groups.sort_by_cached_key(|group| Reverse(self.config.group(*group).priority));
+        groups
+    }
+
+    /// Whether a `Released` with these groups speaks of this state. A group of which a report has come must be listed at its
+    /// present epoch. A group that is not listed was never told to the host. One listed with an epoch that never was shows
+    /// that the list is not about this cluster's history, and the lease has to run out instead. So it does for
+    /// [`NOT_RELEASED`] at the first functional level; since then the group itself waits (policies 22.2).
+    fn accounts_for_all(&self, node: NodeId, listed: &[(GroupId, Epoch)]) -> bool {
+        let group_can_wait = self.config.cluster.version >= Version::SECOND;
+        let possible = |(group, epoch): &(GroupId, Epoch)| {
+            let is_not_released = group_can_wait && *epoch == NOT_RELEASED;
+            is_not_released || self.runtime.groups.get(group).is_none_or(|group| *epoch <= group.epoch)
+        };
+        let started = |group: GroupId| {
+            self.resources_of(group).iter().any(|id| {
+                let resource = self.resource(*id);
+                resource.may_be_running && resource.report_sequence > 0
+            })
+        };
+        let accounted = |group: GroupId| {
+            let is_listed = |epoch: Epoch| listed.contains(&(group, epoch));
+            is_listed(self.group(group).epoch) || (group_can_wait && is_listed(NOT_RELEASED))
+        };
+        listed.iter().all(possible)
+            && self
+                .runtime
+                .owned
+                .get(&node)
+                .is_none_or(|groups| groups.iter().all(|group| !started(*group) || accounted(*group)))
+    }
+}
+
+pub(crate) fn no_such_node(node: NodeId) -> Refused {
+    Refused::new(Win32Code::ERROR_CLUSTER_NODE_NOT_FOUND, message!(NoSuchNode { node })).next("quorate node list")
+}
+
+fn node_is_down(name: &str) -> Refused {
+    Refused::new(Win32Code::ERROR_CLUSTER_NODE_DOWN, message!(NodeIsDown { node: name })).next("quorate node list")
+}

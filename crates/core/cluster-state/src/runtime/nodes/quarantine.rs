@@ -1,0 +1,127 @@
+//! Quarantine: a node whose lives end again and again without having been stopped is kept out for a while (policies 13).
+
+use super::lifecycle::no_such_node;
+use crate::apply::Apply;
+use crate::outcome::{Level, Reply};
+use crate::runtime::events::{counted, duration, name_of_node};
+use crate::runtime::resources::recovery::count_recent;
+use crate::state::State;
+use model::Message;
+use model::message::CountUnit;
+use model::{ClusterTime, NodeId, Refused, Win32Code, message};
+
+/// Unclean ends count for so long.
+const WINDOW_MS: u64 = 3_600_000;
+/// At most this share of the nodes is quarantined at a time, but one may always be.
+const NODES_PER_QUARANTINE: usize = 5;
+
+/// How long a node is kept out.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Quarantine {
+    Until(ClusterTime),
+    /// Until an administrator clears it.
+    UntilCleared,
+}
+
+impl Quarantine {
+    pub fn due(self) -> Option<ClusterTime> {
+        match self {
+            Quarantine::Until(at) => Some(at),
+            Quarantine::UntilCleared => None,
+        }
+    }
+}
+
+impl Apply<'_> {
+    /// A life of the node has ended without having been stopped. Its groups have left it already.
+    pub(crate) fn count_unclean_exit(&mut self, node: NodeId) {
+        let now = self.state.time;
+        let threshold = self.state.config.cluster.quarantine_threshold as usize;
+        self.change_node(node, |runtime| {
+            runtime.unclean_exits.retain(|end| now.since_ms(*end) < WINDOW_MS);
+            runtime.unclean_exits.push_back(now);
+            // More are of no interest.
+            while runtime.unclean_exits.len() > threshold.max(1) {
+                runtime.unclean_exits.pop_front();
+            }
+        });
+        let Some(runtime) = self.state.runtime.nodes.get(&node) else { return };
+        let ends = count_recent(&runtime.unclean_exits, WINDOW_MS, now);
+        let duration_s = self.state.config.cluster.quarantine_duration_s;
+        if threshold == 0 || duration_s == Some(0) || ends < threshold {
+            return;
+        }
+        let name = name_of_node(self.state, node);
+        let often = message!(ServiceEndedOften { times: counted(ends, CountUnit::Time) });
+        if let Some(obstacle) = self.state.cannot_quarantine() {
+            let text = message!(NodeIsNotQuarantined { node: name, often, obstacle });
+            return self.record_node(Level::Warning, node, "policies 13.9", text, Vec::new());
+        }
+        let (quarantine, how_long) = match duration_s {
+            None => (Quarantine::UntilCleared, message!(UntilItIsCleared)),
+            Some(seconds) => {
+                let ms = u64::from(seconds) * 1_000;
+                (Quarantine::Until(now.plus_ms(ms)), message!(ForTime { time: duration(ms) }))
+            }
+        };
+        self.change_node(node, |runtime| runtime.quarantine = Some(quarantine));
+        let text = message!(NodeIsQuarantined { node: name, how_long, often });
+        self.record_node(Level::Error, node, "policies 13.5", text, Vec::new());
+    }
+
+    /// Its time is over.
+    pub(crate) fn quarantine_expired(&mut self, node: NodeId) {
+        self.end_quarantine(node, message!(ItsTimeIsOver));
+    }
+
+    /// ClearQuarantine: nothing to do is no error.
+    pub(crate) fn clear_quarantine(&mut self, node: NodeId) -> Result<Reply, Refused> {
+        if self.state.quarantine_of(node).is_some() {
+            self.end_quarantine(node, message!(ItWasCleared));
+        }
+        Ok(Reply::Done)
+    }
+
+    fn end_quarantine(&mut self, node: NodeId, why: Message) {
+        self.change_node(node, |runtime| {
+            runtime.quarantine = None;
+            runtime.unclean_exits.clear();
+        });
+        let text = message!(QuarantineEnds { node: name_of_node(self.state, node), why });
+        self.record_node(Level::Information, node, "policies 13.6", text, Vec::new());
+    }
+}
+
+impl State {
+    pub fn quarantine_of(&self, node: NodeId) -> Option<Quarantine> {
+        self.runtime.nodes.get(&node)?.quarantine
+    }
+
+    /// Refuses ERROR_CLUSTER_NODE_QUARANTINED 5985, and an unknown node.
+    pub(crate) fn check_not_quarantined(&self, node: NodeId) -> Result<(), Refused> {
+        let Some(runtime) = self.runtime.nodes.get(&node) else { return Err(no_such_node(node)) };
+        let how_long = match runtime.quarantine {
+            None => return Ok(()),
+            Some(Quarantine::UntilCleared) => message!(UntilItIsCleared),
+            Some(Quarantine::Until(at)) => {
+                message!(ForAnotherSeconds { seconds: at.since_ms(self.time).div_ceil(1_000) })
+            }
+        };
+        let name = name_of_node(self, node);
+        let message = message!(NodeMayNotJoinYet { node: name, how_long });
+        let next = crate::next_command::node_command("clear-quarantine", &name);
+        Err(Refused::new(Win32Code::ERROR_CLUSTER_NODE_QUARANTINED, message).next(next))
+    }
+
+    /// Why no node can be quarantined now: the end of a sentence.
+    fn cannot_quarantine(&self) -> Option<Message> {
+        let nodes = &self.runtime.nodes;
+        if nodes.values().all(|node| node.incarnation.is_none()) {
+            return Some(message!(NobodyElseIsThere));
+        }
+        let limit = (nodes.len() / NODES_PER_QUARANTINE).max(1);
+        let now = nodes.values().filter(|node| node.quarantine.is_some()).count();
+        (now >= limit)
+            .then(|| message!(TooManyQuarantined { quarantined: now, nodes: counted(nodes.len(), CountUnit::Node) }))
+    }
+}

@@ -1,0 +1,47 @@
+//! What the type of an online resource reports of it: a text that the cluster shows, and problems that do not take it offline.
+
+use crate::apply::Apply;
+use crate::command::Description;
+use crate::outcome::{Level, Reply};
+use crate::runtime::events::{name_of_node, name_of_resource};
+use crate::state::State;
+use model::{Incarnation, Message, NodeId, Refused, ResourceState, message};
+
+impl Apply<'_> {
+    /// What another life of the node or another attempt had to say is old news.
+    pub(crate) fn apply_description(
+        &mut self,
+        node: NodeId,
+        incarnation: Incarnation,
+        description: &Description,
+    ) -> Result<Reply, Refused> {
+        if !self.state.is_current_description(node, incarnation, description) {
+            return Ok(Reply::Done);
+        }
+        let id = description.resource;
+        self.write_read_only_properties(id, &description.properties);
+        let text = Message::from_text(&description.text);
+        let (before, shown) = (self.state.resource(id).status_code, (!text.is_empty()).then(|| text.clone()));
+        self.change_resource(id, |resource| {
+            resource.status_code = description.code;
+            resource.status_text = shown;
+        });
+        if before != description.code {
+            let level = if description.code == 0 { Level::Information } else { Level::Warning };
+            let (resource, node) = (name_of_resource(self.state, id), name_of_node(self.state, node));
+            let text = message!(ResourceSays { resource, node, text: text.without_full_stop() });
+            self.record_resource(level, id, "policies 28.2", text, Vec::new());
+        }
+        Ok(Reply::Done)
+    }
+}
+
+impl State {
+    fn is_current_description(&self, node: NodeId, incarnation: Incarnation, description: &Description) -> bool {
+        let Some(config) = self.config.resources.get(&description.resource) else { return false };
+        let resource = self.resource(description.resource);
+        let is_up = matches!(resource.state, ResourceState::Online | ResourceState::OnlinePending);
+        let is_owner = self.group(config.group).owner == node && self.active_incarnation(node) == Some(incarnation);
+        is_up && is_owner && resource.attempt == description.attempt
+    }
+}

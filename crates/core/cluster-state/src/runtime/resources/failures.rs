@@ -1,0 +1,247 @@
+//! A resource has failed: what is done about it, and the account of it.
+
+use super::super::{MoveCause, Recovery};
+use super::recovery::{self, Failure, RecoveryAction};
+use crate::apply::Apply;
+use crate::config::ResourceConfig;
+use crate::outcome::Level;
+use crate::runtime::events::{counted, duration, name_of_group, name_of_node};
+use crate::runtime::placement::{Placement, PlacementTrigger};
+use crate::state::State;
+use model::Message;
+use model::flags::MoveFlags;
+use model::message::CountUnit;
+use model::message::NamedObject;
+use model::{ClusterTime, GroupId, NodeState, ResourceId, ResourceState, Version, Win32Code, message};
+use std::collections::BTreeSet;
+
+/// A failure as it was seen.
+pub(crate) struct ObservedFailure {
+    /// Nothing of the attempt is left.
+    pub gone: bool,
+    /// The type's own code.
+    pub code: u32,
+    /// The reason in words, or empty.
+    pub message: Message,
+}
+
+/// Whether a group may fail over now, and if not, why: the end of a sentence.
+struct FailoverCheck {
+    choice: Placement,
+    obstacle: Option<Message>,
+}
+
+impl Apply<'_> {
+    /// The facts of a failure, whatever follows from it.
+    pub(crate) fn mark_failed(&mut self, id: ResourceId, failure: &ObservedFailure) {
+        let text = Some(self.state.stored_message(failure.message.clone())).filter(|text| !text.is_empty());
+        // Since then it waits for its dependents (policies 2.19): the reconciliation says when.
+        let at_once = self.state.config.cluster.version < Version::SECOND;
+        self.change_resource(id, |resource| {
+            resource.state = ResourceState::Failed;
+            resource.may_be_running = !failure.gone;
+            resource.terminating = !failure.gone && at_once;
+            resource.pending_until = None;
+            resource.locked = false;
+            resource.status_code = failure.code;
+            resource.status_text = text;
+        });
+    }
+
+    /// Online or pending becomes Failed. What is left of the attempt is terminated; dependents that need
+    /// it are stopped by the reconciliation; recovery runs if the resource is to be online (policies 5).
+    pub(crate) fn resource_failed(&mut self, id: ResourceId, failure: ObservedFailure) {
+        self.mark_failed(id, &failure);
+        self.recover(id, &failure, self.state.config.resource(id).in_maintenance);
+    }
+
+    /// What follows for a resource that is Failed. `later`: its recovery waits for the end of maintenance mode (policies 4.13).
+    pub(crate) fn recover(&mut self, id: ResourceId, failure: &ObservedFailure, defer: bool) {
+        let config = self.state.config.resource(id).clone();
+        let group = self.state.group(config.group).clone();
+        let what = failure.describe(&config.name, &name_of_node(self.state, group.owner));
+        if !self.state.is_recoverable(id) {
+            self.change_resource(id, |resource| {
+                resource.requested_online = resource.requested_online.filter(|online| !online)
+            });
+            self.record_resource(Level::Warning, id, "policies 5", message!(MessageKind { what }), Vec::new());
+            return;
+        }
+        if self.move_failed(id, &what) {
+            return;
+        }
+        if defer {
+            return self.defer_recovery(&config, &what);
+        }
+        if self.recover_without_network(&config, &what) {
+            return;
+        }
+        let failover = self.state.check_failover(config.group);
+        let plan = recovery::plan_recovery(Failure {
+            resource: &config,
+            restarts: &self.state.resource(id).restarts,
+            now: self.state.time,
+            owner_paused: self.state.node_state(group.owner) == NodeState::Paused,
+            can_fail_over: failover.obstacle.is_none(),
+        });
+        match plan {
+            RecoveryAction::Restart { at, number } => self.restart_in_place(&config, at, number, &what),
+            RecoveryAction::FailOver { paused } => self.fail_over(&config, paused, failover.choice, &what),
+            RecoveryAction::Stay { retry_at } => self.stay_failed(&config, retry_at, failover, &what),
+        }
+    }
+
+    /// Policies 5.2.
+    fn restart_in_place(&mut self, config: &ResourceConfig, at: ClusterTime, number: usize, what: &Message) {
+        let now = self.state.time;
+        let forget = self.state.injected_faults.forget_restarts;
+        self.change_resource(config.id, |resource| {
+            let window_ms = u64::from(config.restart_period_ms);
+            resource.restarts.retain(|restart| now.since_ms(*restart) < window_ms);
+            if !forget {
+                resource.restarts.push_back(now);
+            }
+            resource.recovery = if at > now { Recovery::RestartAt(at) } else { Recovery::Free };
+        });
+        let owner = self.state.group(config.group).owner;
+        let when = match config.restart_delay_ms {
+            _ if self.state.node_state(owner) == NodeState::Paused => message!(OnceNodeIsResumed),
+            0 => message!(AtOnce),
+            delay_ms => message!(InTime { time: duration(u64::from(delay_ms)) }),
+        };
+        let period = duration(u64::from(config.restart_period_ms));
+        let text = message!(ResourceIsRestarted { what, when, number, threshold: config.restart_threshold, period });
+        self.record_resource(Level::Warning, config.id, "policies 5.2", text, Vec::new());
+    }
+
+    /// Policies 5.3 and 6.
+    fn fail_over(&mut self, config: &ResourceConfig, paused: bool, choice: Placement, what: &Message) {
+        let to = choice.node.expect("a failover is planned only with a node to go to");
+        let now = self.state.time;
+        let window_ms = recovery::failover_window_ms(self.state.config.group(config.group));
+        let forget = self.state.injected_faults.forget_failovers;
+        self.change_group(config.group, |group| {
+            group.failovers.retain(|failover| now.since_ms(*failover) < window_ms);
+            if !forget {
+                group.failovers.push_back(now);
+            }
+        });
+        let (group, target) = (name_of_group(self.state, config.group), name_of_node(self.state, to));
+        let why = if paused { message!(NothingStartsOnPausedNode) } else { restarts_exhausted(config) };
+        let text = message!(ResourceFailsOver { what, why, group, target });
+        self.record_resource(Level::Warning, config.id, "policies 5.3", text, choice.refused);
+        self.start_move(config.group, to, MoveCause::ResourceFailed(config.id), MoveFlags::NONE);
+    }
+
+    /// Policies 5.1, 5.3, 5.4.
+    fn stay_failed(
+        &mut self,
+        config: &ResourceConfig,
+        retry_at: Option<ClusterTime>,
+        failover: FailoverCheck,
+        what: &Message,
+    ) {
+        let recovery = retry_at.map_or(Recovery::StayFailed, Recovery::RetryAt);
+        self.change_resource(config.id, |resource| resource.recovery = recovery);
+        let retry = match config.retry_period_ms.filter(|_| retry_at.is_some()) {
+            Some(period_ms) => message!(TriedAgainIn { period: duration(period_ms.into()) }),
+            None => message!(OnlyARequestStartsIt),
+        };
+        let (rule, why, refused) = match (config.restart_action, failover.obstacle) {
+            (recovery::DONT_RESTART, _) => ("policies 5.1", message!(ItsRestartActionIsZero), Vec::new()),
+            (recovery::RESTART_NO_NOTIFY, _) | (_, None) => {
+                ("policies 5.3", message!(AndRestartActionIsOne { why: restarts_exhausted(config) }), Vec::new())
+            }
+            (_, Some(obstacle)) => (
+                "policies 5.4",
+                message!(AndObstacle { why: restarts_exhausted(config), obstacle }),
+                failover.choice.refused,
+            ),
+        };
+        let text = message!(ResourceStaysFailed { what, why, retry });
+        self.record_resource(Level::Error, config.id, rule, text, refused);
+        self.mark_dependents_blocked(config);
+    }
+
+    /// What waits for a provider that stays Failed shows it as the outcome of its own start (policies 2.16), until it starts.
+    pub(crate) fn mark_dependents_blocked(&mut self, provider: &ResourceConfig) {
+        let dependents = self.state.dependents_in(provider.group);
+        let of = |id: ResourceId| dependents.get(&id).into_iter().flatten().copied();
+        let mut waiting: Vec<ResourceId> = of(provider.id).collect();
+        let mut visited = BTreeSet::new();
+        let text = self.state.stored_message(message!(ProviderFailed { provider: provider.name }));
+        while let Some(id) = waiting.pop() {
+            let is_offline = self.state.resource(id).state == ResourceState::Offline;
+            if !is_offline || !self.state.desired_online(id) || !visited.insert(id) {
+                continue;
+            }
+            self.change_resource(id, |resource| {
+                resource.status_code = Win32Code::ERROR_CLUSTER_RESOURCE_PROVIDER_FAILED.number();
+                resource.status_text = Some(text.clone());
+            });
+            waiting.extend(of(id));
+        }
+    }
+
+    /// A failover came to nothing: the resource stays Failed where it is until RetryPeriodOnFailure is over (policies 5.4).
+    pub(crate) fn abandon_failover(&mut self, id: ResourceId) {
+        if !self.state.config.resources.contains_key(&id) {
+            return;
+        }
+        let retry_at = recovery::retry_at(self.state.config.resource(id), self.state.time);
+        self.change_resource(id, |resource| {
+            resource.recovery = retry_at.map_or(Recovery::StayFailed, Recovery::RetryAt);
+        });
+    }
+}
+
+impl ObservedFailure {
+    /// A sentence without its full stop.
+    pub(crate) fn describe(&self, resource: &str, node: &NamedObject) -> Message {
+        let reason = self.message.clone().without_full_stop();
+        let reason = (!reason.is_empty()).then(|| message!(WithReason { reason }));
+        // ERROR_RESOURCE_FAILED says no more than the sentence does.
+        let is_specific = ![0, Win32Code::ERROR_RESOURCE_FAILED.number()].contains(&self.code);
+        let code = is_specific.then(|| message!(InCode { code: self.code }));
+        message!(ResourceFailedOn { resource, node, reason, code })
+    }
+}
+
+impl State {
+    /// Not one that is started again anyway, and not one that runs against its persistent state.
+    pub(crate) fn is_recoverable(&self, id: ResourceId) -> bool {
+        let group = self.group(self.config.resource(id).group);
+        let starts_anyway = self.resource(id).hold.is_some() || group.moving.is_some() || group.preempted_by.is_some();
+        !starts_anyway && self.persistent_online(id) && self.desired_online(id)
+    }
+
+    fn check_failover(&self, id: GroupId) -> FailoverCheck {
+        let (config, group) = (self.config.group(id), self.group(id));
+        let name = &config.name;
+        let limit = recovery::failover_limit(config, self.config.nodes.len());
+        let done = recovery::recent_failovers(config, &group.failovers, self.time);
+        if done >= limit {
+            let obstacle = if limit == 0 {
+                message!(GroupNeverFailsOver { group: name })
+            } else {
+                let period = duration(recovery::failover_window_ms(config));
+                message!(GroupHasFailedOver { group: name, times: counted(done, CountUnit::Time), period })
+            };
+            return FailoverCheck { choice: Placement::default(), obstacle: Some(obstacle) };
+        }
+        let choice = self.plan_placement(id, PlacementTrigger::Failure);
+        let obstacle = choice.node.is_none().then(|| message!(NoOtherNodeForGroup { group: name }));
+        FailoverCheck { choice, obstacle }
+    }
+}
+
+/// Why it is not restarted in place: half a sentence.
+fn restarts_exhausted(config: &ResourceConfig) -> Message {
+    match config.restart_threshold {
+        0 => message!(ItsRestartThresholdIsZero),
+        threshold => {
+            let period = duration(u64::from(config.restart_period_ms));
+            message!(RestartsUsedUp { restarts: counted(threshold as usize, CountUnit::Restart), period })
+        }
+    }
+}

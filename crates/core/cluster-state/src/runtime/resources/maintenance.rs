@@ -1,0 +1,97 @@
+//! Maintenance mode of a resource: an administrator works on what it runs, and its health does not count.
+//!
+//! Here it is there for every resource, not for storage alone. The mode is configuration: it stays through restarts and
+//! failovers until it is cleared. The resource host is told of it and keeps what is unhealthy running; what has ended by
+//! itself is Failed all the same, but is not recovered before the mode is cleared.
+
+use super::super::Recovery;
+use super::failures::ObservedFailure;
+use crate::apply::Apply;
+use crate::command::ResourceReport;
+use crate::config::ResourceConfig;
+use crate::next_command::resource_command;
+use crate::notifications::resource_flag;
+use crate::outcome::{Level, Reply};
+use crate::runtime::events::{name_of_node, name_of_resource};
+use model::Message;
+use model::{Refused, ResourceId, ResourceState, message};
+
+impl Apply<'_> {
+    /// Setting what is set already changes nothing.
+    pub(crate) fn set_maintenance(&mut self, id: ResourceId, on: bool) -> Result<Reply, Refused> {
+        if self.state.config.resource(id).in_maintenance == on {
+            return Ok(Reply::Done);
+        }
+        self.write_maintenance(id, on);
+        // The node that runs it has to tell its host.
+        self.change_resource(id, |_| {});
+        // WSFC's MaintenanceMode is a private property, whose value is not told.
+        self.announce_resource(id, resource_flag::PRIVATE_PROPERTY, Vec::new());
+        if self.state.is_shared_volume(id) {
+            self.announce_volume_state(id);
+        }
+        let name = name_of_resource(self.state, id);
+        let text = match on {
+            true => {
+                let end = format!("{} off", resource_command("maintenance", &name));
+                message!(MaintenanceBegins { resource: name, end })
+            }
+            false => message!(MaintenanceEnds { resource: name }),
+        };
+        let rule = if on { "policies 4.12" } else { "policies 4.15" };
+        self.record_resource(Level::Information, id, rule, text, Vec::new());
+        if !on {
+            self.run_deferred_recovery(id);
+        }
+        Ok(Reply::Done)
+    }
+
+    /// It failed while it was in maintenance mode: what was put off is decided now.
+    fn run_deferred_recovery(&mut self, id: ResourceId) {
+        let resource = self.state.resource(id);
+        if resource.recovery != Recovery::AfterMaintenance {
+            return;
+        }
+        let failure = ObservedFailure {
+            gone: !resource.may_be_running,
+            code: resource.status_code,
+            message: resource.status_text.clone().unwrap_or_else(|| Message::from_text("")),
+        };
+        let failed = resource.state == ResourceState::Failed;
+        self.change_resource(id, |resource| resource.recovery = Recovery::Free);
+        if failed {
+            self.recover(id, &failure, false);
+        }
+    }
+
+    /// A failure that would be recovered now.
+    pub(crate) fn defer_recovery(&mut self, config: &ResourceConfig, what: &Message) {
+        self.change_resource(config.id, |resource| resource.recovery = Recovery::AfterMaintenance);
+        let end = format!("{} off", resource_command("maintenance", &config.name));
+        let text = message!(FailedInMaintenance { what, end });
+        self.record_resource(Level::Warning, config.id, "policies 4.13", text, Vec::new());
+        self.mark_dependents_blocked(config);
+    }
+
+    /// The host tells the first bad result and the first good one after it. When the mode was cleared meanwhile, the next poll decides.
+    pub(crate) fn health_changed(&mut self, report: &ResourceReport, good: bool) {
+        let id = report.resource;
+        let config = self.state.config.resource(id);
+        if !config.in_maintenance || self.state.resource(id).state != ResourceState::Online {
+            return;
+        }
+        let (name, node) = (&config.name, name_of_node(self.state, self.state.group(config.group).owner));
+        let (level, text) = match good {
+            true => (Level::Information, message!(HealthyAgain { resource: name, node })),
+            false => {
+                let reason = match report.message.trim_end_matches('.') {
+                    "" => String::new(),
+                    reason => format!(": {reason}"),
+                };
+                let text = message!(UnhealthyInMaintenance { resource: name, node, reason });
+                (Level::Warning, text)
+            }
+        };
+        self.record_resource(level, id, "policies 4.11", text, Vec::new());
+    }
+}

@@ -1,0 +1,5 @@
+//! Shared volumes, and the checkpointed files that move with a resource.
+
+pub(crate) mod checkpoints;
+pub(crate) mod missing_volumes;
+pub(crate) mod shared_volumes;

@@ -1,0 +1,120 @@
+//! The whole state as plain data, for snapshots.
+//!
+//! Making an image costs nothing and shares everything with the state, so that it can be written out while the state goes
+//! on. Typed objects and indexes are not in it: they are derived again from what is. An image may come from a damaged
+//! disk or a foreign program: [`State::from_image`] checks it and never panics.
+
+use crate::config::{Config, Corruption};
+use crate::dedup::{DedupLimits, RecentOutcomes};
+use crate::history::History;
+use crate::injected_faults::InjectedFaults;
+use crate::outcome::{Event, Reply};
+use crate::runtime::{Runtime, build_roster};
+use crate::state::State;
+use api::history::Change;
+use imbl::{OrdMap, Vector};
+use model::{ClusterTime, Hive, Refused, RequestId, WallTime};
+use std::sync::Arc;
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct StateImage {
+    pub time: ClusterTime,
+    pub wall: WallTime,
+    /// Index of the latest entry in it.
+    pub index: u64,
+    pub hive: Hive,
+    /// Of this the objects and the lease lengths count; its indexes are derived again.
+    pub runtime: Runtime,
+    /// Oldest first, without gaps.
+    pub events: Vector<Event>,
+    pub next_event: u64,
+    /// Of the configuration, oldest first, without gaps. Empty at functional level 1.
+    pub changes: Vector<Arc<Change>>,
+    pub replies: OrdMap<RequestId, Result<Reply, Refused>>,
+    /// The requests answered, oldest first.
+    pub reply_order: Vector<RequestId>,
+    /// Empty at functional level 1.
+    pub recent_outcomes: RecentOutcomes,
+}
+
+impl State {
+    pub fn to_image(&self) -> StateImage {
+        StateImage {
+            time: self.time,
+            wall: self.wall,
+            index: self.index,
+            hive: self.hive.clone(),
+            runtime: self.runtime.clone(),
+            events: self.events.clone(),
+            next_event: self.next_event,
+            changes: self.history.changes().clone(),
+            replies: self.replies.clone(),
+            reply_order: self.reply_order.clone(),
+            recent_outcomes: self.recent_outcomes.clone(),
+        }
+    }
+
+    /// Refuses an image whose parts do not belong together, in words.
+    pub fn from_image(image: StateImage) -> Result<State, Corruption> {
+        let config = Config::derive_all(&image.hive)?;
+        check_runtime(&config, &image.runtime)?;
+        check_history(&image)?;
+        let mut runtime = image.runtime;
+        runtime.rebuild_indexes(&config);
+        runtime.rebuild_occupancy(&config);
+        let roster = build_roster(&config, &runtime);
+        Ok(State {
+            hive: image.hive,
+            config,
+            runtime,
+            roster,
+            time: image.time,
+            wall: image.wall,
+            index: image.index,
+            events: image.events,
+            next_event: image.next_event,
+            history: History::new(image.changes),
+            replies: image.replies,
+            reply_order: image.reply_order,
+            recent_outcomes: image.recent_outcomes,
+            dedup_limits: DedupLimits::default(),
+            injected_faults: InjectedFaults::default(),
+        })
+    }
+}
+
+/// Every object has its runtime part and none is left over; owners are nodes.
+fn check_runtime(config: &Config, runtime: &Runtime) -> Result<(), Corruption> {
+    let same = config.nodes.keys().eq(runtime.nodes.keys())
+        && config.groups.keys().eq(runtime.groups.keys())
+        && config.resources.keys().eq(runtime.resources.keys())
+        && config.group_sets.keys().eq(runtime.group_sets.keys());
+    if !same {
+        return Err(Corruption("The objects of the hive and those of the runtime are not the same".into()));
+    }
+    // The target of a move may be gone: it may have been evicted while the group was being taken offline, and is looked at
+    // again before the group goes there.
+    match runtime.groups.iter().find(|(_, group)| !config.nodes.contains_key(&group.owner)) {
+        None => Ok(()),
+        Some((id, _)) => Err(Corruption(format!("The owner of {id:?} is not a node of the cluster"))),
+    }
+}
+
+fn check_history(image: &StateImage) -> Result<(), Corruption> {
+    let sequences = image.events.iter().map(|event| event.sequence);
+    let first = image.next_event.checked_sub(image.events.len() as u64);
+    let contiguous = first.is_some_and(|first| first > 0 && sequences.eq(first..image.next_event));
+    if !contiguous {
+        return Err(Corruption("The events are not numbered without gaps".into()));
+    }
+    let numbers = image.changes.iter().map(|change| change.number);
+    let first = image.changes.front().map_or(1, |change| change.number);
+    if first == 0 || !numbers.eq(first..first.saturating_add(image.changes.len() as u64)) {
+        return Err(Corruption("The changes are not numbered without gaps".into()));
+    }
+    let known = image.reply_order.iter().all(|request| image.replies.contains_key(request));
+    if !known || image.reply_order.len() != image.replies.len() {
+        return Err(Corruption("The answered requests and their answers are not the same".into()));
+    }
+    Ok(())
+}

@@ -1,0 +1,102 @@
+//! Why something is as it is now, and since when, for views. Nothing is stored for it; the events tell.
+
+use crate::outcome::{Event, ObjectKind};
+use crate::state::State;
+use model::message::MessageKind;
+use model::{GroupId, GroupState, Message, MessageArg, NodeId, ResourceId, ResourceState, WallTime, message};
+use std::collections::BTreeMap;
+
+/// The latest event about each group from which its state followed.
+pub struct GroupCauses(BTreeMap<String, Message>);
+
+impl State {
+    /// Of one group, or of all.
+    pub fn group_causes(&self, only: Option<GroupId>) -> GroupCauses {
+        let only = only.map(|group| group.to_string());
+        let is_selected = |id: &String| only.as_ref().is_none_or(|only| only == id);
+        let about = self.events.iter().filter(|it| it.subject.kind == ObjectKind::Group && is_selected(&it.subject.id));
+        let mut causes: BTreeMap<&String, &Message> = BTreeMap::new();
+        for event in about.filter(|event| !event.text.is_settings_change()) {
+            match event.text.id() {
+                // That it is online is no reason for it, but all that is known of one that started with the cluster.
+                MessageKind::GroupIsOnline { .. } => drop(causes.entry(&event.subject.id).or_insert(&event.text)),
+                // Nor that it is offline, when that was asked for.
+                MessageKind::GroupIsOffline { .. }
+                    if causes.get(&event.subject.id).is_some_and(|text| is_offline_request(text)) => {}
+                _ => drop(causes.insert(&event.subject.id, &event.text)),
+            }
+        }
+        GroupCauses(causes.into_iter().map(|(id, text)| (id.clone(), text.clone())).collect())
+    }
+
+    /// Why a group is in its state: what has failed of it, or else what last happened to it. Empty when that is no longer known.
+    pub fn group_cause(&self, group: GroupId, causes: &GroupCauses) -> String {
+        if self.config.groups.get(&group).is_none_or(|config| config.resources.is_empty()) {
+            return message!(ItHasNoResources).to_string();
+        }
+        let state = self.group_state(group);
+        let is_unhealthy = matches!(state, GroupState::Failed | GroupState::PartialOnline);
+        let part = if is_unhealthy { self.unhealthy_resource(group) } else { None };
+        let recorded = part.or_else(|| causes.0.get(&group.to_string()).cloned());
+        let never = || (state == GroupState::Offline).then(|| message!(NobodyBroughtItOnline));
+        recorded.or_else(never).map(|cause| cause.to_string()).unwrap_or_default()
+    }
+
+    /// One that has failed, or else one that is not online.
+    fn unhealthy_resource(&self, group: GroupId) -> Option<Message> {
+        let members = || self.resources_of(group).iter().filter_map(|id| Some((*id, self.resource_runtime(*id)?)));
+        let name = |id: ResourceId| self.config.resource(id).name.clone();
+        if let Some((id, failed)) = members().find(|(_, resource)| resource.state == ResourceState::Failed) {
+            let because = failed.status_string();
+            return Some(match because.is_empty() {
+                true => message!(ResourceFailedShort { resource: name(id) }),
+                false => message!(ResourceFailedBecause { resource: name(id), because }),
+            });
+        }
+        let (id, other) = members().find(|(_, resource)| resource.state != ResourceState::Online)?;
+        Some(message!(ResourceIsInState { resource: name(id), state: other.state }))
+    }
+
+    /// Since when the resource is in maintenance mode, as far as the events go back.
+    pub fn in_maintenance_since(&self, resource: ResourceId) -> Option<WallTime> {
+        self.config.resources.get(&resource).filter(|resource| resource.in_maintenance)?;
+        self.last_event_time(ObjectKind::Resource, &resource.to_string(), |sentence| {
+            matches!(sentence, MessageKind::MaintenanceBegins { .. })
+        })
+    }
+
+    /// Since when the group is in locked mode: its property says so, or a resource of it is locked by its type.
+    pub fn locked_since(&self, group: GroupId) -> Option<WallTime> {
+        if self.config.groups.get(&group)?.locked_from_moving {
+            let locks = |sentence: &MessageKind| match sentence {
+                MessageKind::PropertyWasSet { property, .. } | MessageKind::PropertyWasSetFrom { property, .. } => {
+                    *property == MessageArg::Text("LockedFromMoving".into())
+                }
+                _ => false,
+            };
+            return self.last_event_time(ObjectKind::Group, &group.to_string(), locks);
+        }
+        let locked = self.locked_resource(group)?;
+        self.last_event_time(ObjectKind::Resource, &locked.to_string(), |sentence| {
+            matches!(sentence, MessageKind::ResourceIsLocked { .. })
+        })
+    }
+
+    /// Since when the node is paused.
+    pub fn paused_since(&self, node: NodeId) -> Option<WallTime> {
+        self.config.nodes.get(&node).filter(|node| node.paused)?;
+        let paused = |sentence: &MessageKind| {
+            matches!(sentence, MessageKind::NodeWasPaused { .. } | MessageKind::NodeIsDrained { .. })
+        };
+        self.last_event_time(ObjectKind::Node, &node.to_string(), paused)
+    }
+
+    fn last_event_time(&self, kind: ObjectKind, id: &str, is_match: impl Fn(&MessageKind) -> bool) -> Option<WallTime> {
+        let about = |event: &&Event| event.subject.kind == kind && event.subject.id == id;
+        self.events.iter().rev().filter(about).find(|event| is_match(event.text.id())).map(|event| event.wall)
+    }
+}
+
+fn is_offline_request(text: &Message) -> bool {
+    matches!(text.id(), MessageKind::RequestOffline { .. })
+}

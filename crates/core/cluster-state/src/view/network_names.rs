@@ -1,0 +1,109 @@
+//! Network Names: what a resource sees as the name of its machine, and the names with their addresses that clients look for. Since functional
+//! level 2.
+
+use crate::state::State;
+use api::keys;
+use api::name_server::NameServer;
+use model::{ResourceId, ResourceState, Value, Version, fold};
+use resource_types::context::dns_names::ADDRESS_PROVIDERS;
+use resource_types::{NETWORK_NAME, NetworkNames, ResourceClass, aliases};
+
+/// A Network Name as clients are to find it. Whether these are names and addresses has not been checked.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct KnownName {
+    /// The main one first.
+    pub names: Vec<String>,
+    pub addresses: Vec<String>,
+}
+
+impl State {
+    /// Those of the nearest Network Name that a resource depends on. One that is to see them as the name of its machine has else those of the first one
+    /// of its group.
+    pub(crate) fn network_names_for(&self, resource: ResourceId) -> Option<NetworkNames> {
+        if self.version() < Version::SECOND {
+            return None;
+        }
+        let near = self.providers_breadth_first(resource);
+        let uses_network_name = self.explicit_private(resource, "UseNetworkName") == Some(&Value::Dword(1));
+        let siblings = &self.config.group(self.config.resource(resource).group).resources;
+        let mut all = near.iter().chain(siblings.iter().filter(|_| uses_network_name));
+        self.network_names_of(*all.find(|id| self.is_network_name(**id))?)
+    }
+
+    fn network_names_of(&self, name: ResourceId) -> Option<NetworkNames> {
+        let names = NetworkNames::read(|property| self.private_sz(name, property))?;
+        Some(names.with_default_domain(self.name_server().domain()))
+    }
+
+    fn is_network_name(&self, resource: ResourceId) -> bool {
+        fold::equals(&self.config.resource(resource).type_name, NETWORK_NAME)
+    }
+
+    /// The resource, what it depends on, what that depends on, and so on.
+    fn providers_breadth_first(&self, resource: ResourceId) -> Vec<ResourceId> {
+        let mut near = vec![resource];
+        let mut next = 0;
+        while let Some(dependent) = near.get(next).copied() {
+            for provider in self.config.resource(dependent).dependencies.providers() {
+                if !near.contains(provider) {
+                    near.push(*provider);
+                }
+            }
+            next += 1;
+        }
+        near
+    }
+
+    /// Where the names are registered.
+    pub fn name_server(&self) -> NameServer {
+        let values = self.hive.key(keys::PARAMETERS).into_iter().flat_map(|key| key.values());
+        NameServer::read(values)
+    }
+
+    /// The addresses that a Network Name depends on, each as it is set or as DHCP gave it; empty for one that has none yet.
+    fn provider_addresses(&self, name: ResourceId) -> Vec<(ResourceId, String)> {
+        let of_class = |id: &ResourceId| {
+            let known = resource_types::find(&self.config.resource(*id).type_name);
+            known.is_some_and(|known| known.class == ResourceClass::Network)
+        };
+        let address = |id: ResourceId| {
+            let is_leased = self.explicit_private(id, "EnableDhcp") == Some(&Value::Dword(1));
+            self.private_sz(id, if is_leased { "DhcpAddress" } else { "Address" }).unwrap_or_default()
+        };
+        self.providers_breadth_first(name).into_iter().filter(of_class).map(|id| (id, address(id))).collect()
+    }
+
+    /// What the host of a Network Name is told besides its properties.
+    pub(crate) fn add_address_providers(&self, resource: ResourceId, properties: &mut Vec<(String, Value)>) {
+        if self.version() < Version::SECOND || !self.is_network_name(resource) {
+            return;
+        }
+        let providers = self.provider_addresses(resource);
+        let lines = providers.iter().map(|(id, address)| format!("{id} {}", address.trim()).trim_end().to_owned());
+        properties.retain(|(name, _)| !fold::equals(name, ADDRESS_PROVIDERS));
+        properties.push((ADDRESS_PROVIDERS.to_owned(), Value::MultiSz(lines.collect())));
+    }
+
+    /// Every Network Name that has addresses: those that are online, or all while none is.
+    pub fn known_names(&self) -> Vec<KnownName> {
+        let all = self.config.resources.values().filter(|resource| self.is_network_name(resource.id));
+        all.filter_map(|resource| self.known_name(resource.id)).collect()
+    }
+
+    fn known_name(&self, name: ResourceId) -> Option<KnownName> {
+        let of_name = self.network_names_of(name)?;
+        let providers = self.provider_addresses(name);
+        let is_online = |id: &ResourceId| {
+            self.runtime.resources.get(id).is_some_and(|runtime| runtime.state == ResourceState::Online)
+        };
+        let registers_all = self.explicit_private(name, "RegisterAllProvidersIP") == Some(&Value::Dword(1))
+            || !providers.iter().any(|(id, _)| is_online(id));
+        let selected =
+            providers.into_iter().filter(|(id, address)| !address.is_empty() && (registers_all || is_online(id)));
+        let addresses: Vec<String> = selected.map(|(_, address)| address).collect();
+        let mut names = vec![of_name.fqdn(), of_name.host];
+        names.extend(aliases(&self.private_sz(name, "Aliases").unwrap_or_default()).map(str::to_owned));
+        names.dedup();
+        (!addresses.is_empty()).then_some(KnownName { names, addresses })
+    }
+}

@@ -1,0 +1,70 @@
+//! The command that a refusal names works in the state that refused.
+//!
+//! What shows something has to find it; what changes something must be accepted. A word in capitals stands for what only the user knows.
+
+use super::tokenizer::split;
+use cluster_state::State;
+use cluster_state::command::{Command, GroupCommand, NodeCommand, ResourceCommand};
+use model::flags::OfflineResourceFlags;
+use model::{ObjectKind, Refusal, ResourceState};
+
+/// Words that show something of an object, or explain how it is changed.
+const LOOKUP_VERBS: &[&str] =
+    &["show", "properties", "owners", "depend", "list", "tree", "set", "add", "remove", "rename"];
+
+const NOUNS: &[(&str, ObjectKind)] = &[
+    ("node", ObjectKind::Node),
+    ("group", ObjectKind::Group),
+    ("resource", ObjectKind::Resource),
+    ("resource-type", ObjectKind::ResourceType),
+    ("group-set", ObjectKind::GroupSet),
+    ("affinity", ObjectKind::AffinityRule),
+    ("fault-domain", ObjectKind::FaultDomain),
+    ("network", ObjectKind::Network),
+];
+
+/// Why the command would not help; `None` when it does, or does something that this state knows nothing of.
+pub(crate) fn failure(state: &State, next: &str) -> Option<String> {
+    let args = split(&next.replace('\'', "\"")).ok()?;
+    let args: Vec<&str> = args.iter().map(String::as_str).collect();
+    let ["quorate", noun, verb, name, ..] = args.as_slice() else { return None };
+    let names_another = matches!((*noun, *verb), ("node", "add") | ("fault-domain", "set") | (_, "interface"));
+    if names_another || name.starts_with('-') || name.chars().all(|c| c.is_ascii_uppercase()) {
+        return None;
+    }
+    let kind = NOUNS.iter().find(|(known, _)| known == noun)?.1;
+    let reply = match command(state, noun, verb, name) {
+        Some(command) => state.would_reply(&command)?.map(drop),
+        None if LOOKUP_VERBS.contains(verb) => {
+            state.properties(kind, name, cluster_state::command::PropertyScope::Common).map(drop).map_err(Refusal::from)
+        }
+        None => return None,
+    };
+    reply.err().map(|refusal| format!("`{next}` is refused too: {refusal}"))
+}
+
+fn command(state: &State, noun: &str, verb: &str, name: &str) -> Option<Command> {
+    let name = name.to_owned();
+    Some(match (noun, verb) {
+        ("group", "online") => Command::Group(GroupCommand::Online { group: name, node: None, flags: 0 }),
+        ("group", "offline") => Command::Group(GroupCommand::Offline { group: name, flags: 0 }),
+        ("group", "cancel") => Command::Group(GroupCommand::Cancel { group: name, flags: 0 }),
+        ("group", "move") => {
+            Command::Group(GroupCommand::Move { group: name, node: None, flags: 0, parameters: Vec::new() })
+        }
+        ("resource", "online") => Command::Resource(ResourceCommand::Online { resource: name, flags: 0 }),
+        ("resource", "offline") => {
+            // As the command does it: a start is ended.
+            let found = state.resolve_resource(&name).ok().and_then(|id| state.resource_runtime(id));
+            let starts = found.is_some_and(|resource| resource.state == ResourceState::OnlinePending);
+            let flags = if starts { OfflineResourceFlags::FORCE_WITH_TERMINATION.bits() } else { 0 };
+            Command::Resource(ResourceCommand::Offline { resource: name, flags })
+        }
+        ("resource", "delete") => Command::Resource(ResourceCommand::Delete { resource: name }),
+        ("node", "resume") => Command::Node(NodeCommand::Resume { node: name, failback: 0 }),
+        ("node", "pause") => Command::Node(NodeCommand::Pause { node: name }),
+        ("node", "clear-quarantine") => Command::Node(NodeCommand::ClearQuarantine { node: name }),
+        ("node", "confirm-off") => Command::Node(NodeCommand::ConfirmOff { node: name }),
+        _ => return None,
+    })
+}

@@ -1,0 +1,104 @@
+//! A line of a case as words; double quotes keep a word together, `\"` and `\\` stand for themselves inside.
+
+pub(crate) fn split(line: &str) -> Result<Vec<String>, String> {
+    let mut tokens = Vec::new();
+    let mut rest = line.chars().peekable();
+    loop {
+        while rest.next_if(|c| c.is_whitespace()).is_some() {}
+        let Some(&first) = rest.peek() else { return Ok(tokens) };
+        let mut token = String::new();
+        if first != '"' {
+            while let Some(c) = rest.next_if(|c| !c.is_whitespace()) {
+                token.push(c);
+            }
+            tokens.push(token);
+            continue;
+        }
+        rest.next();
+        loop {
+            match rest.next() {
+                None => return Err("a quote is not closed".into()),
+                Some('"') => break,
+                Some('\\') => token.push(rest.next().ok_or("a backslash at the end")?),
+                Some(c) => token.push(c),
+            }
+        }
+        tokens.push(token);
+    }
+}
+
+/// Words taken from the front, one after the other.
+pub(crate) struct Tokens {
+    tokens: std::collections::VecDeque<String>,
+}
+
+impl Tokens {
+    pub(crate) fn new(tokens: Vec<String>) -> Tokens {
+        Tokens { tokens: tokens.into() }
+    }
+
+    pub(crate) fn next(&mut self, expected: &str) -> Result<String, String> {
+        self.tokens.pop_front().ok_or_else(|| format!("{expected} is missing"))
+    }
+
+    pub(crate) fn try_next(&mut self) -> Option<String> {
+        self.tokens.pop_front()
+    }
+
+    /// Takes the word if it is the next one.
+    pub(crate) fn accept(&mut self, token: &str) -> bool {
+        let found = self.tokens.front().is_some_and(|next| next == token);
+        if found {
+            self.tokens.pop_front();
+        }
+        found
+    }
+
+    /// The word behind `keyword`, if that comes next.
+    pub(crate) fn value_after(&mut self, keyword: &str) -> Result<Option<String>, String> {
+        if self.accept(keyword) { self.next(keyword).map(Some) } else { Ok(None) }
+    }
+
+    pub(crate) fn rest(&mut self) -> Vec<String> {
+        self.tokens.drain(..).collect()
+    }
+
+    /// Words up to a keyword.
+    pub(crate) fn take_until(&mut self, keywords: &[&str]) -> Vec<String> {
+        let end = self.tokens.iter().position(|token| keywords.contains(&token.as_str())).unwrap_or(self.tokens.len());
+        self.tokens.drain(..end).collect()
+    }
+
+    pub(crate) fn expect_end(&self) -> Result<(), String> {
+        if self.tokens.is_empty() { Ok(()) } else { Err(format!("not understood: {:?}", self.tokens)) }
+    }
+}
+
+/// Steps behind one another. A comma ends a step whether it stands alone or at the end of a word.
+pub(crate) fn steps(tokens: Vec<String>) -> Vec<Tokens> {
+    let (mut steps, mut step) = (Vec::new(), Vec::new());
+    for token in tokens {
+        match token.strip_suffix(',') {
+            None => step.push(token),
+            Some(start) => {
+                step.extend((!start.is_empty()).then(|| start.to_owned()));
+                steps.push(std::mem::take(&mut step));
+            }
+        }
+    }
+    steps.push(step);
+    steps.into_iter().filter(|step| !step.is_empty()).map(Tokens::new).collect()
+}
+
+/// `500ms`, `3s`, `15min`, `1h`.
+pub(crate) fn duration_ms(text: &str) -> Result<u64, String> {
+    let digits = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
+    let number: u64 = text[..digits].parse().map_err(|_| format!("not a length of time: {text}"))?;
+    match &text[digits..] {
+        "ms" => Ok(number),
+        "s" => Ok(number * 1_000),
+        "min" => Ok(number * 60_000),
+        "h" => Ok(number * 3_600_000),
+        unit => Err(format!("not a unit of time: {unit:?} in {text}")),
+    }
+}

@@ -1,0 +1,367 @@
+//! What a file makes of a cluster: the cluster database as it is, with everything in it that the file says.
+//!
+//! What the file does not mention stays as it is, unless it is pruned. A thing that the file has in other words than the database stays as the
+//! database has it, so that an export changes nothing where it came from.
+//!
+//! First every object of the file gets its key, so that objects may name each other in any order; then [`objects`] and [`properties`] fill them.
+
+mod objects;
+mod properties;
+
+use crate::error::{ConfigFileError, Position};
+use crate::file_format::{self, Field, Fields, SCOPE_CLUSTER, VERSION_FIELD};
+use crate::stored::{self, NameIndex, groups_of_resources, is_core_group};
+use crate::yaml_parser;
+use api::history::name_of;
+use api::keys;
+use model::hive::join;
+use model::name::{self, shorten};
+use model::{Guid, Hive, Refused, Value, WallTime, fold};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Of no meaning here: nothing looks at the times of what is only wanted.
+const NOW: WallTime = WallTime(0);
+
+pub struct DesiredConfig {
+    pub hive: Hive,
+    /// Where each object of the file stands in it, by the path of its key.
+    pub positions: BTreeMap<String, Position>,
+    /// Settings and objects of the file's scope that it does not have, and that stay.
+    pub unpruned: usize,
+}
+
+/// `prune`: what the file does not have of its own scope goes. `new_id` makes the ids of new objects.
+pub fn desired_config(
+    current: &Hive,
+    text: &str,
+    prune: bool,
+    new_id: &mut dyn FnMut() -> Guid,
+) -> Result<DesiredConfig, ConfigFileError> {
+    let version_hint = format!("a configuration begins with \"{VERSION_FIELD}: {}\"", file_format::API_VERSION);
+    let start = Position { line: 1, column: 1 };
+    let node = yaml_parser::read(text)?
+        .ok_or_else(|| ConfigFileError::new(start, format!("there is nothing in it; {version_hint}")))?;
+    let file = Fields::read(&node, "a configuration", file_format::FILE)?;
+    let version = file.get(VERSION_FIELD).ok_or_else(|| ConfigFileError::new(node.position, version_hint))?;
+    if !file_format::text(version, VERSION_FIELD)?.trim().eq_ignore_ascii_case(file_format::API_VERSION) {
+        let message = format!("this program reads {}, and no other {VERSION_FIELD}", file_format::API_VERSION);
+        return Err(ConfigFileError::new(version.position, message));
+    }
+    let is_whole_cluster = match file.get("scope") {
+        None => false,
+        Some(node) if file_format::text(node, "scope")?.trim().eq_ignore_ascii_case(SCOPE_CLUSTER) => true,
+        Some(node) => {
+            return Err(ConfigFileError::new(node.position, format!("scope is {SCOPE_CLUSTER}, or is left out")));
+        }
+    };
+    let mut builder = Builder {
+        current,
+        hive: current.clone(),
+        names: NameIndex::of(current),
+        group_of: groups_of_resources(current),
+        positions: BTreeMap::new(),
+        prune,
+        unpruned: 0,
+        new_id,
+    };
+    builder.apply_file(&file, is_whole_cluster)?;
+    Ok(DesiredConfig { hive: builder.hive, positions: builder.positions, unpruned: builder.unpruned })
+}
+
+struct Builder<'a> {
+    current: &'a Hive,
+    hive: Hive,
+    names: NameIndex,
+    /// By ids.
+    group_of: BTreeMap<String, String>,
+    positions: BTreeMap<String, Position>,
+    prune: bool,
+    unpruned: usize,
+    new_id: &'a mut dyn FnMut() -> Guid,
+}
+
+/// An object of the file.
+struct FileObject<'f> {
+    id: String,
+    path: String,
+    name: &'f str,
+    position: Position,
+    fields: Fields<'f>,
+}
+
+/// How objects of one kind stand in a file.
+struct SectionKind {
+    class: &'static str,
+    /// With its article.
+    what: &'static str,
+    fields: &'static [Field],
+    check_name: fn(&str) -> Result<(), Refused>,
+}
+
+const FAULT_DOMAIN: SectionKind = SectionKind {
+    class: keys::FAULT_DOMAINS,
+    what: "a fault domain",
+    fields: file_format::FAULT_DOMAIN,
+    check_name: |name| name::check_key_name("fault domain", name),
+};
+const GROUP: SectionKind = SectionKind {
+    class: keys::GROUPS,
+    what: "a group",
+    fields: file_format::GROUP,
+    check_name: name::check_group_name,
+};
+const RESOURCE: SectionKind = SectionKind {
+    class: keys::RESOURCES,
+    what: "a resource",
+    fields: file_format::RESOURCE,
+    check_name: name::check_resource_name,
+};
+const GROUP_SET: SectionKind = SectionKind {
+    class: keys::GROUP_SETS,
+    what: "a group set",
+    fields: file_format::GROUP_SET,
+    check_name: name::check_group_set_name,
+};
+const AFFINITY_RULE: SectionKind = SectionKind {
+    class: keys::AFFINITY_RULES,
+    what: "an affinity rule",
+    fields: file_format::AFFINITY_RULE,
+    check_name: |name| name::check_key_name("affinity rule", name),
+};
+
+impl Builder<'_> {
+    fn apply_file(&mut self, file: &Fields<'_>, is_whole_cluster: bool) -> Result<(), ConfigFileError> {
+        let domains = self.read_section(file, "faultDomains", &FAULT_DOMAIN)?;
+        let groups = self.read_section(file, "groups", &GROUP)?;
+        let sets = self.read_section(file, "groupSets", &GROUP_SET)?;
+        let rules = self.read_section(file, "affinityRules", &AFFINITY_RULE)?;
+        let mut resources = Vec::new();
+        for group in &groups {
+            resources.push(self.resources_of(group)?);
+        }
+        for (group, resources) in groups.iter().zip(&resources) {
+            self.set_members(group, resources)?;
+        }
+        if is_whole_cluster {
+            self.prune_objects();
+        }
+        self.fault_domains(&domains)?;
+        groups.iter().try_for_each(|group| self.group(group))?;
+        resources.iter().flatten().try_for_each(|resource| self.resource(resource))?;
+        self.group_sets(&sets)?;
+        rules.iter().try_for_each(|rule| self.affinity_rule(rule))
+    }
+
+    /// The objects of a section, each with a key in the database.
+    fn read_section<'f>(
+        &mut self,
+        of: &Fields<'f>,
+        section: &'static str,
+        kind: &SectionKind,
+    ) -> Result<Vec<FileObject<'f>>, ConfigFileError> {
+        let Some(node) = of.get(section) else { return Ok(Vec::new()) };
+        let mut items = Vec::new();
+        for (key, node) in file_format::named_entries(node, section)? {
+            (kind.check_name)(&key.text)
+                .map_err(|refused| ConfigFileError::new(key.position, refused.message.to_string()))?;
+            let fields = Fields::read(node, kind.what, kind.fields)?;
+            let id = match self.names.id(kind.class, &key.text) {
+                Some(id) => id.to_owned(),
+                None => self.create_object(kind.class, &key.text, key.position)?,
+            };
+            let path = join(kind.class, &id);
+            if let Some(first) = self.positions.insert(path.clone(), key.position) {
+                let message = format!("{:?} stands in line {} already", shorten(&key.text), first.line);
+                return Err(ConfigFileError::new(key.position, message));
+            }
+            items.push(FileObject { id, path, name: &key.text, position: key.position, fields });
+        }
+        Ok(items)
+    }
+
+    /// The id of a new object.
+    fn create_object(
+        &mut self,
+        class: &'static str,
+        name: &str,
+        position: Position,
+    ) -> Result<String, ConfigFileError> {
+        let guid = (self.new_id)().to_string();
+        let is_rule = class == keys::AFFINITY_RULES;
+        let id = if is_rule { name.to_owned() } else { guid.clone() };
+        let path = join(class, &id);
+        let refused = |refused: Refused| ConfigFileError::new(position, refused.message.to_string());
+        self.hive.create_key(&path, NOW).map_err(refused)?;
+        let (value, text) = if is_rule { (keys::ID, guid) } else { (keys::NAME, name.to_owned()) };
+        self.set(&path, value, Some(Value::Sz(text)), position)?;
+        self.names.insert(class, &id, name);
+        Ok(id)
+    }
+
+    fn is_new(&self, path: &str) -> bool {
+        self.current.key(path).is_none()
+    }
+
+    fn set(&mut self, path: &str, name: &str, value: Option<Value>, position: Position) -> Result<(), ConfigFileError> {
+        if self.hive.value(path, name) == value.as_ref() {
+            return Ok(());
+        }
+        let refused = |refused: Refused| ConfigFileError::new(position, refused.message.to_string());
+        if self.hive.key(path).is_none() {
+            self.hive.create_key(path, NOW).map_err(refused)?;
+        }
+        let result = match value {
+            Some(value) => self.hive.set_value(path, name, value, NOW),
+            None => self.hive.delete_value(path, name, NOW),
+        };
+        result.map(drop).map_err(refused)
+    }
+
+    /// Ids whose order means nothing: what the database has stays where it has the same ones.
+    fn set_ids(&mut self, path: &str, name: &str, ids: Vec<String>, position: Position) -> Result<(), ConfigFileError> {
+        let current = stored::list(self.hive.key(path).expect("every object has a key"), name);
+        if is_same_set(current, &ids) {
+            return Ok(());
+        }
+        self.set(path, name, (!ids.is_empty()).then_some(Value::MultiSz(ids)), position)
+    }
+
+    /// The file says nothing of it.
+    fn prune_value(&mut self, path: &str, name: &str) {
+        match self.hive.value(path, name) {
+            None => return,
+            Some(Value::MultiSz(list)) if list.is_empty() => return,
+            Some(Value::Sz(text)) if text.is_empty() => return,
+            Some(_) => {}
+        }
+        match self.prune {
+            true => drop(self.hive.delete_value(path, name, NOW)),
+            false => self.unpruned += 1,
+        }
+    }
+
+    /// The ids of objects that the file names.
+    fn resolve_ids(
+        &self,
+        class: &'static str,
+        what: &str,
+        names: &[(&str, Position)],
+    ) -> Result<Vec<String>, ConfigFileError> {
+        let mut ids: Vec<String> = Vec::new();
+        for (name, position) in names {
+            let id =
+                self.names.id(class, name).ok_or_else(|| self.unknown_object(class, what, name, *position))?.to_owned();
+            if ids.contains(&id) {
+                return Err(ConfigFileError::new(*position, format!("{:?} is named twice", shorten(name))));
+            }
+            ids.push(id);
+        }
+        Ok(ids)
+    }
+
+    fn unknown_object(&self, class: &'static str, what: &str, name: &str, position: Position) -> ConfigFileError {
+        let hint = match self.names.suggest(class, name) {
+            Some(near) => format!("; did you mean {near:?}?"),
+            // Few enough to be told.
+            None if class == keys::NODES => {
+                format!("; the nodes are {}", self.names.all(class).collect::<Vec<_>>().join(", "))
+            }
+            None => String::new(),
+        };
+        let existed = stored::objects(self.current, class).any(|key| fold::equals(&name_of(class, key), name));
+        let message = match existed {
+            true => format!("the {what} {:?} is not in the file, and --prune deletes it", shorten(name)),
+            false => format!("there is no {what} {:?}{hint}", shorten(name)),
+        };
+        ConfigFileError::new(position, message)
+    }
+
+    fn resources_of<'f>(&mut self, group: &FileObject<'f>) -> Result<Vec<FileObject<'f>>, ConfigFileError> {
+        if is_core_group(self.current, &group.id) {
+            let message = format!("{:?} is a group of the cluster itself, which no file has", group.name);
+            return Err(ConfigFileError::new(group.position, message));
+        }
+        let resources = self.read_section(&group.fields, "resources", &RESOURCE)?;
+        let is_core = |id: &String| self.group_of.get(id).is_some_and(|group| is_core_group(self.current, group));
+        match resources.iter().find(|resource| is_core(&resource.id)) {
+            None => Ok(resources),
+            Some(resource) => {
+                let message = format!("{:?} belongs to the cluster itself, and no file has it", resource.name);
+                Err(ConfigFileError::new(resource.position, message))
+            }
+        }
+    }
+
+    /// Puts the resources of the file into the group. By now every resource of the file has its key.
+    fn set_members(&mut self, group: &FileObject<'_>, resources: &[FileObject<'_>]) -> Result<(), ConfigFileError> {
+        let mut members = self.members_of(&group.path);
+        for resource in resources {
+            let before = self.group_of.insert(resource.id.clone(), group.id.clone());
+            if before.as_ref() == Some(&group.id) {
+                continue;
+            }
+            if let Some(before) = before {
+                let path = join(keys::GROUPS, &before);
+                let stay = self.members_of(&path).into_iter().filter(|member| *member != resource.id).collect();
+                self.set_ids(&path, keys::CONTAINS, stay, resource.position)?;
+            }
+            members.push(resource.id.clone());
+        }
+        if group.fields.get("resources").is_some() {
+            let named = |id: &String| self.positions.contains_key(&join(keys::RESOURCES, id));
+            let (stay, gone): (Vec<String>, Vec<String>) = members.into_iter().partition(named);
+            members = stay;
+            match self.prune {
+                true => gone.iter().for_each(|id| self.delete(keys::RESOURCES, id)),
+                false => {
+                    self.unpruned += gone.len();
+                    members.extend(gone);
+                }
+            }
+        }
+        self.set_ids(&group.path, keys::CONTAINS, members, group.position)
+    }
+
+    fn members_of(&self, path: &str) -> Vec<String> {
+        stored::list(self.hive.key(path).expect("every object has a key"), keys::CONTAINS).to_vec()
+    }
+
+    fn delete(&mut self, class: &str, id: &str) {
+        self.hive.delete_key(&join(class, id), true, NOW).expect("it was found a moment ago");
+        self.names.remove(class, id);
+    }
+
+    /// A file that has the whole cluster has all of its objects. What goes is no longer there to be named.
+    fn prune_objects(&mut self) {
+        for class in [keys::GROUPS, keys::GROUP_SETS, keys::AFFINITY_RULES, keys::FAULT_DOMAINS] {
+            let ids = stored::objects(self.current, class).map(|key| key.name().to_owned());
+            let is_core = |id: &String| class == keys::GROUPS && is_core_group(self.current, id);
+            let ids = ids.filter(|id| !self.positions.contains_key(&join(class, id)));
+            let gone: Vec<String> = ids.filter(|id| !is_core(id)).collect();
+            if !self.prune {
+                self.unpruned += gone.len();
+                continue;
+            }
+            for id in gone {
+                if class == keys::GROUPS {
+                    let members = self.group_of.iter().filter(|(_, group)| **group == id).map(|(it, _)| it.clone());
+                    members.collect::<Vec<_>>().iter().for_each(|member| self.delete(keys::RESOURCES, member));
+                }
+                self.delete(class, &id);
+            }
+        }
+        let domains: Vec<String> =
+            stored::objects(&self.hive, keys::FAULT_DOMAINS).map(|it| it.name().into()).collect();
+        for node in stored::objects(self.current, keys::NODES) {
+            let domain = stored::text(node, keys::FAULT_DOMAIN_ID);
+            if !domain.is_empty() && !domains.iter().any(|id| id == domain) {
+                let path = join(keys::NODES, node.name());
+                drop(self.hive.delete_value(&path, keys::FAULT_DOMAIN_ID, NOW));
+            }
+        }
+    }
+}
+
+fn is_same_set(a: &[String], b: &[String]) -> bool {
+    a.len() == b.len() && a.iter().collect::<BTreeSet<_>>() == b.iter().collect::<BTreeSet<_>>()
+}

@@ -1,0 +1,234 @@
+//! Changes in the words of a file: what became of which object.
+
+use crate::properties::{ExpectedType, PropertySchema, ResolvedProperty, is_secret};
+use crate::relations;
+use crate::stored::{NameIndex, class_and_key, groups_of_resources, is_name, kind_of, text};
+use crate::value::write;
+use crate::writer::Tree;
+use api::command::PropertyScope;
+use api::history::{ChangedObject, ChangedValue, Fate, changed_objects, name_of};
+use api::keys;
+use model::fold::fold;
+use model::hive::join;
+use model::name::truncate;
+use model::{Hive, Value, property};
+use serde_json::Value as Json;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Characters of a value that people are shown.
+const DISPLAY_CHARS_MAX: usize = 200;
+
+/// Values that follow from others, or that only programs ask for.
+pub(crate) const DERIVED_VALUES: &[(&str, &str)] = &[
+    ("", keys::WITNESS_PLACES),
+    ("", keys::WITNESS_LATENCY),
+    (keys::RESOURCES, keys::FLAGS),
+    (keys::AFFINITY_RULES, keys::ID),
+    (keys::GROUPS, "CCFEpoch"),
+    (keys::GROUPS, "CCFEpochHigh"),
+];
+
+/// An object that is changed, made or deleted.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ObjectDiff {
+    /// As `group`.
+    pub kind: &'static str,
+    pub name: String,
+    /// Name of a resource's group, where that is known.
+    pub group: String,
+    pub fate: Fate,
+    /// Of an object that is deleted none.
+    pub values: Vec<ValueDiff>,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct ValueDiff {
+    pub name: String,
+    /// `None`: there was nothing.
+    pub before: Option<DisplayedValue>,
+    pub after: Option<DisplayedValue>,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct DisplayedValue {
+    /// In one line, cut where it is long.
+    pub text: String,
+    pub json: Json,
+}
+
+/// In what the configuration of two versions of the database differs, resources with their groups.
+pub fn difference(before: &Hive, after: &Hive) -> Vec<ChangedObject> {
+    let mut objects = changed_objects(before, after);
+    let groups = [after, before].map(|hive| (hive, groups_of_resources(hive)));
+    for object in &mut objects {
+        let (keys::RESOURCES, key) = class_and_key(&object.path) else { continue };
+        let name = |(hive, group_of): &(&Hive, _)| group_name(hive, group_of, key);
+        object.group = groups.iter().find_map(name).unwrap_or_default();
+    }
+    objects
+}
+
+fn group_name(hive: &Hive, group_of: &BTreeMap<String, String>, resource: &str) -> Option<String> {
+    let group = hive.key(&join(keys::GROUPS, group_of.get(resource)?))?;
+    Some(name_of(keys::GROUPS, group))
+}
+
+/// Knows what the objects that changes are about are called.
+pub struct DiffFormatter<'a> {
+    hive: &'a Hive,
+    names: NameIndex,
+}
+
+impl<'a> DiffFormatter<'a> {
+    pub fn new(hive: &'a Hive) -> DiffFormatter<'a> {
+        DiffFormatter { hive, names: NameIndex::of(hive) }
+    }
+
+    /// Objects that are no longer there, or not yet.
+    pub fn add_names(&mut self, objects: &[ChangedObject]) {
+        for object in objects {
+            let (class, key) = class_and_key(&object.path);
+            if !class.is_empty() && self.hive.key(&object.path).is_none() {
+                self.names.insert(class, key, &object.name);
+            }
+        }
+    }
+
+    /// What the object with this id is called; any other text itself.
+    pub fn name<'t>(&'t self, name_or_id: &'t str) -> &'t str {
+        let names = keys::CLASSES.iter().map(|class| self.names.name(class, name_or_id));
+        names.into_iter().find(|name| *name != name_or_id).unwrap_or(name_or_id)
+    }
+
+    pub fn describe(&self, objects: &[ChangedObject]) -> Vec<ObjectDiff> {
+        let created_or_deleted = objects.iter().filter(|object| object.fate != Fate::Changed);
+        let created_or_deleted: BTreeSet<&str> =
+            created_or_deleted.map(|object| class_and_key(&object.path).1).collect();
+        let diff = objects.iter().map(|object| {
+            let (class, _) = class_and_key(&object.path);
+            let values = object.values.iter().filter(|_| object.fate != Fate::Deleted);
+            let values =
+                values.filter_map(|value| self.describe_value(class, object, value, &created_or_deleted)).collect();
+            let (name, group) = (object.name.clone(), object.group.clone());
+            (object, ObjectDiff { kind: kind_of(class).name(), name, group, fate: object.fate, values })
+        });
+        // Where only values were changed of which nothing is said, nothing is said.
+        let is_visible = |(object, diff): &(&ChangedObject, ObjectDiff)| {
+            diff.fate != Fate::Changed || !diff.values.is_empty() || object.values.is_empty()
+        };
+        let mut diff: Vec<(&ChangedObject, ObjectDiff)> = diff.filter(is_visible).collect();
+        // Ids are random, and mean nothing to a reader.
+        diff.sort_by_cached_key(|(object, diff)| {
+            let class = class_and_key(&object.path).0;
+            (keys::CLASSES.iter().position(|schema| *schema == class), fold(&diff.group), fold(&diff.name))
+        });
+        diff.into_iter().map(|(_, diff)| diff).collect()
+    }
+
+    fn describe_value(
+        &self,
+        class: &'static str,
+        object: &ChangedObject,
+        value: &ChangedValue,
+        created_or_deleted: &BTreeSet<&str>,
+    ) -> Option<ValueDiff> {
+        let ChangedValue { scope, name, before, after } = value;
+        let is_common = *scope == PropertyScope::Common;
+        if is_common && DERIVED_VALUES.contains(&(class, name.as_str())) {
+            return None;
+        }
+        let relation = relations::of_class(class).find(|relation| is_common && relation.value == name);
+        let (field_name, before, after) = match relation {
+            Some(relation) if class == keys::GROUPS && name == keys::CONTAINS => {
+                // Resources that are made or deleted say for themselves where.
+                let others = |value: &Option<Value>| match value {
+                    Some(Value::MultiSz(ids)) => {
+                        ids.iter().filter(|id| !created_or_deleted.contains(id.as_str())).cloned().collect()
+                    }
+                    _ => Vec::new(),
+                };
+                let [before, after] = [before, after].map(|value| Value::MultiSz(others(value)));
+                (relation.field, relation.tree(Some(&before), &self.names), relation.tree(Some(&after), &self.names))
+            }
+            Some(relation) => {
+                let [before, after] = [before, after].map(|value| relation.tree(value.as_ref(), &self.names));
+                (relation.field, before, after)
+            }
+            None if is_common && is_name(class, name) => {
+                let plain = |value: &Option<Value>| match value {
+                    Some(Value::Sz(name)) if object.fate == Fate::Changed => Tree::Text(name.clone()),
+                    _ => Tree::List(Vec::new()),
+                };
+                ("name", plain(before), plain(after))
+            }
+            None => return self.describe_property(class, object, value),
+        };
+        let display = |tree: &Tree| (!tree.is_empty_list()).then(|| display_value(tree));
+        let before = if object.fate == Fate::Made { None } else { display(&before) };
+        let after = display(&after);
+        (before != after).then(|| ValueDiff { name: field_name.to_owned(), before, after })
+    }
+
+    fn describe_property(
+        &self,
+        class: &'static str,
+        object: &ChangedObject,
+        value: &ChangedValue,
+    ) -> Option<ValueDiff> {
+        let type_name = type_of(self.hive, object);
+        let schema = PropertySchema::of_object(self.hive, class, &type_name);
+        let resolved = resolve_property(schema, class, value);
+        let is_hidden =
+            [&value.before, &value.after].into_iter().flatten().any(|value| is_secret(&resolved.name, value));
+        let side = |value: &Option<Value>| -> Option<DisplayedValue> {
+            let default = match resolved.expected {
+                ExpectedType::Row(row) => {
+                    Some(property::default_value(row)).filter(|value| schema.is_default(&resolved, value))
+                }
+                _ => None,
+            };
+            let value = value.as_ref().or(default.as_ref())?;
+            match is_hidden {
+                true => Some(DisplayedValue { text: "(secret)".into(), json: Json::from("(secret)") }),
+                false => Some(display_value(&write(value, resolved.expected).0)),
+            }
+        };
+        let before = if object.fate == Fate::Made { None } else { side(&value.before) };
+        let after = side(&value.after);
+        (is_hidden || before != after).then(|| ValueDiff { name: resolved.name.clone(), before, after })
+    }
+}
+
+/// Whether it makes no difference if a property has this value or none.
+pub(crate) fn is_default(hive: &Hive, object: &ChangedObject, changed: &ChangedValue, value: &Value) -> bool {
+    let (class, type_name) = (class_and_key(&object.path).0, type_of(hive, object));
+    let schema = PropertySchema::of_object(hive, class, &type_name);
+    schema.is_default(&resolve_property(schema, class, changed), value)
+}
+
+fn resolve_property(schema: PropertySchema<'_>, class: &str, value: &ChangedValue) -> ResolvedProperty {
+    match value.scope {
+        PropertyScope::Private => schema.find_private(&value.name),
+        PropertyScope::Common => {
+            let row = property::find(property::table(kind_of(class)), &value.name);
+            let expected = row.map_or(ExpectedType::Any, ExpectedType::Row);
+            ResolvedProperty { scope: PropertyScope::Common, name: value.name.clone(), expected }
+        }
+    }
+}
+
+/// The type of a resource; empty for others.
+fn type_of(hive: &Hive, object: &ChangedObject) -> String {
+    if class_and_key(&object.path).0 != keys::RESOURCES {
+        return String::new();
+    }
+    let own = object.values.iter().find(|value| value.scope == PropertyScope::Common && value.name == keys::TYPE);
+    match own.and_then(|value| value.after.as_ref().or(value.before.as_ref())) {
+        Some(Value::Sz(name)) => name.clone(),
+        _ => hive.key(&object.path).map(|key| text(key, keys::TYPE).to_owned()).unwrap_or_default(),
+    }
+}
+
+fn display_value(tree: &Tree) -> DisplayedValue {
+    DisplayedValue { text: truncate(&tree.to_inline_yaml(), DISPLAY_CHARS_MAX), json: tree.to_json() }
+}

@@ -1,0 +1,38 @@
+//! What is wrong with a file, and where.
+
+use std::fmt;
+
+/// In a file, counted from 1.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub struct Position {
+    pub line: usize,
+    pub column: usize,
+}
+
+/// Why a file cannot be applied.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ConfigFileError {
+    pub position: Position,
+    /// A sentence without a stop.
+    pub message: String,
+}
+
+impl ConfigFileError {
+    pub(crate) fn new(position: Position, message: impl Into<String>) -> ConfigFileError {
+        ConfigFileError { position, message: message.into() }
+    }
+}
+
+impl fmt::Display for Position {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "line {}, column {}", self.line, self.column)
+    }
+}
+
+impl fmt::Display for ConfigFileError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.position, self.message)
+    }
+}
+
+impl std::error::Error for ConfigFileError {}

@@ -1,0 +1,253 @@
+//! The form of a file: which keys there are, and what each means. The reader, the export and the schema have them from here.
+
+use crate::error::{ConfigFileError, Position};
+use crate::properties::is_property;
+use crate::yaml_parser::{Content, Key, Node};
+use model::fold::{Folded, fold};
+use model::name::shorten;
+use model::{ObjectKind, near_name};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+pub(crate) const API_VERSION: &str = "quorate/v1";
+/// `scope` of a file that has the whole cluster.
+pub(crate) const SCOPE_CLUSTER: &str = "cluster";
+
+/// A key of a mapping.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Field {
+    pub(crate) name: &'static str,
+    pub(crate) description: &'static str,
+    pub(crate) field_type: FieldType,
+}
+
+/// What stands behind a key.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum FieldType {
+    Text,
+    /// One of these texts.
+    OneOf(&'static [&'static str]),
+    Bool,
+    Names,
+    /// Names, each of which may also be a list of alternatives.
+    Dependencies,
+    /// Objects by their names, with these keys.
+    Objects(ObjectKind, &'static [Field]),
+    /// Common properties, of resources also private ones, by their names.
+    Properties,
+    /// Any private properties, by their names.
+    PrivateProperties,
+}
+
+const fn field(name: &'static str, field_type: FieldType, description: &'static str) -> Field {
+    Field { name, description, field_type }
+}
+
+pub(crate) const VERSION_FIELD: &str = "apiVersion";
+
+pub(crate) const FILE: &[Field] = &[
+    field(VERSION_FIELD, FieldType::OneOf(&[API_VERSION]), "the form of this file"),
+    field(
+        "scope",
+        FieldType::OneOf(&[SCOPE_CLUSTER]),
+        "the file has the whole cluster: with --prune, objects that are not in it are deleted",
+    ),
+    field("faultDomains", FieldType::Objects(ObjectKind::FaultDomain, FAULT_DOMAIN), "sites, racks and chassis"),
+    field("groups", FieldType::Objects(ObjectKind::Group, GROUP), "groups with their resources"),
+    field("groupSets", FieldType::Objects(ObjectKind::GroupSet, GROUP_SET), "groups that start before or after others"),
+    field(
+        "affinityRules",
+        FieldType::Objects(ObjectKind::AffinityRule, AFFINITY_RULE),
+        "groups that run together or apart",
+    ),
+];
+
+pub(crate) const FAULT_DOMAIN: &[Field] = &[
+    field("type", FieldType::OneOf(&["site", "rack", "chassis"]), "what it is; it cannot be changed"),
+    field("parent", FieldType::Text, "the fault domain that it is in"),
+    field("nodes", FieldType::Names, "the nodes that are directly in it"),
+    PROPERTIES,
+    PRIVATE_PROPERTIES,
+];
+
+pub(crate) const GROUP: &[Field] = &[
+    field("type", FieldType::Text, "what the group is for, as FileServer; it cannot be changed"),
+    field("preferredOwners", FieldType::Names, "nodes, the best one first"),
+    field("dependsOn", FieldType::Names, "groups after which it starts"),
+    field("dependsOnSet", FieldType::Text, "the group set after which it starts"),
+    PROPERTIES,
+    PRIVATE_PROPERTIES,
+    field("resources", FieldType::Objects(ObjectKind::Resource, RESOURCE), "what the group runs"),
+];
+
+pub(crate) const RESOURCE: &[Field] = &[
+    field("type", FieldType::Text, "the resource type; it cannot be changed"),
+    field("possibleOwners", FieldType::Names, "the nodes on which it may run; all of them when this is missing"),
+    field(
+        "dependsOn",
+        FieldType::Dependencies,
+        "resources of the group that have to be online; in an inner list one of them",
+    ),
+    PROPERTIES,
+    PRIVATE_PROPERTIES,
+];
+
+pub(crate) const GROUP_SET: &[Field] = &[
+    field("groups", FieldType::Names, "the groups of the set"),
+    field("dependsOn", FieldType::Names, "group sets after which its groups start"),
+    field("dependsOnRemote", FieldType::Names, "group sets of other clusters, as CLUSTER\\SET"),
+    PROPERTIES,
+    PRIVATE_PROPERTIES,
+];
+
+pub(crate) const AFFINITY_RULE: &[Field] = &[
+    field("type", FieldType::OneOf(RULE_TYPES), "where its groups run"),
+    field("groups", FieldType::Names, "the groups of the rule"),
+    field("enabled", FieldType::Bool, "whether the rule has effect"),
+    PRIVATE_PROPERTIES,
+];
+
+const PROPERTIES: Field = field(
+    "properties",
+    FieldType::Properties,
+    "properties that are not at their defaults; without a value: the default",
+);
+const PRIVATE_PROPERTIES: Field = field(
+    "privateProperties",
+    FieldType::PrivateProperties,
+    "private properties that the type does not know, or whose name a common one has",
+);
+
+/// By their numbers, from 1.
+pub(crate) const RULE_TYPES: &[&str] = &["same-fault-domain", "same-node", "different-fault-domain", "different-node"];
+
+/// The value of a key, where the file has it.
+pub(crate) struct Fields<'a>(BTreeMap<&'static str, &'a Arc<Node>>);
+
+impl<'a> Fields<'a> {
+    /// `what` is what the mapping is about, in a sentence.
+    pub(crate) fn read(node: &'a Node, what: &str, known: &[Field]) -> Result<Fields<'a>, ConfigFileError> {
+        let mut found = BTreeMap::new();
+        for (key, value) in entries(node, what)? {
+            let Some(field) = known.iter().find(|field| is_same_key(field.name, &key.text)) else {
+                let names: Vec<&str> = known.iter().map(|field| field.name).collect();
+                let has_properties = known.contains(&PROPERTIES);
+                let hint = match near_name(&key.text, names.iter().copied()) {
+                    _ if has_properties && is_property(&key.text) => {
+                        "it is a property, and stands below properties".into()
+                    }
+                    Some(near) => format!("did you mean {near}?"),
+                    None => format!("there are {}", names.join(", ")),
+                };
+                let message = format!("{what} has no key {:?}; {hint}", shorten(&key.text));
+                return Err(ConfigFileError::new(key.position, message));
+            };
+            if found.insert(field.name, value).is_some() {
+                return Err(ConfigFileError::new(key.position, format!("{what} has the key {} twice", field.name)));
+            }
+        }
+        Ok(Fields(found))
+    }
+
+    /// Also where it has no value.
+    pub(crate) fn get(&self, name: &'static str) -> Option<&'a Arc<Node>> {
+        self.0.get(name).copied()
+    }
+}
+
+/// Letter case, hyphens and underscores make no other key.
+fn is_same_key(name: &str, written: &str) -> bool {
+    let letters = |text: &str| -> String {
+        text.chars().filter(|c| !matches!(c, '-' | '_')).flat_map(char::to_lowercase).collect()
+    };
+    letters(name) == letters(written.trim())
+}
+
+/// No value at all is an empty mapping.
+pub(crate) fn entries<'a>(node: &'a Node, what: &str) -> Result<&'a [(Key, Arc<Node>)], ConfigFileError> {
+    match &node.content {
+        Content::Map(entries) => Ok(entries),
+        _ if node.is_null() => Ok(&[]),
+        Content::List(_) => {
+            let message = format!("{what} has keys with values, and this is a list: write KEY: and not - KEY");
+            Err(ConfigFileError::new(node.position, message))
+        }
+        Content::Scalar { text, .. } => {
+            let message = format!("{what} has keys with values, and this is a text: {:?}", shorten(text));
+            Err(ConfigFileError::new(node.position, message))
+        }
+    }
+}
+
+/// Objects or properties by their names, in which case does not count.
+pub(crate) fn named_entries<'a>(node: &'a Node, what: &str) -> Result<&'a [(Key, Arc<Node>)], ConfigFileError> {
+    let entries = entries(node, what)?;
+    let mut seen: BTreeMap<Folded, Position> = BTreeMap::new();
+    for (key, _) in entries {
+        if let Some(first) = seen.insert(fold(&key.text), key.position) {
+            let message = format!("{:?} stands in line {} already", shorten(&key.text), first.line);
+            return Err(ConfigFileError::new(key.position, message));
+        }
+    }
+    Ok(entries)
+}
+
+/// A text, as it was written.
+pub(crate) fn text<'a>(node: &'a Node, what: &str) -> Result<&'a str, ConfigFileError> {
+    match &node.content {
+        Content::Scalar { text, .. } if !node.is_null() => Ok(text),
+        _ => Err(ConfigFileError::new(node.position, format!("{what} is one text"))),
+    }
+}
+
+/// Texts with their positions; one text alone is a list of one, and no value an empty one.
+pub(crate) fn list<'a>(node: &'a Node, what: &str) -> Result<Vec<(&'a str, Position)>, ConfigFileError> {
+    match &node.content {
+        _ if node.is_null() => Ok(Vec::new()),
+        Content::Scalar { text, .. } => Ok(vec![(text, node.position)]),
+        Content::List(items) => items.iter().map(|item| Ok((text(item, what)?, item.position))).collect(),
+        Content::Map(_) => Err(ConfigFileError::new(node.position, format!("{what} is a list of texts"))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn fields(text: &str) -> String {
+        let node = crate::yaml_parser::read(text).expect("it is YAML").expect("it has something");
+        match Fields::read(&node, "a group", GROUP) {
+            Ok(fields) => fields.0.keys().copied().collect::<Vec<_>>().join(" "),
+            Err(problem) => problem.to_string(),
+        }
+    }
+
+    #[test]
+    fn keys_ignore_case_and_separators() {
+        assert_eq!(
+            fields("PreferredOwners: [n1]\ndepends-on: []\nDEPENDS_ON_SET: x\n"),
+            "dependsOn dependsOnSet preferredOwners"
+        );
+        assert_eq!(
+            fields("type: x\nprefered_owners: [n1]\n"),
+            "line 2, column 1: a group has no key \"prefered_owners\"; did you mean preferredOwners?"
+        );
+        assert_eq!(fields("dependsOn: a\ndepends_on: b\n"), "line 2, column 1: a group has the key dependsOn twice");
+        assert!(fields("[a, b]").contains("this is a list"));
+        assert!(fields("Web").contains("this is a text"));
+        for property in ["Priority: 1\n", "commandline: /bin/true\n"] {
+            assert!(
+                fields(property).ends_with("it is a property, and stands below properties"),
+                "{}",
+                fields(property)
+            );
+        }
+    }
+
+    #[test]
+    fn duplicate_names_are_rejected_ignoring_case() {
+        let node = crate::yaml_parser::read("Web: {}\nDB: {}\nweb: {}\n").expect("it is YAML").expect("something");
+        let problem = named_entries(&node, "groups").map(drop).expect_err("twice");
+        assert_eq!(problem.to_string(), "line 3, column 1: \"web\" stands in line 1 already");
+    }
+}

@@ -1,0 +1,286 @@
+//! Taking a change back: the cluster database as it would be without it.
+//!
+//! What was built on the change since is not thrown away: the change is then refused, and the refusal names what was built when. What only adds to
+//! the same list, as a further resource in a group, stays.
+
+use crate::diff::is_default;
+use crate::relations;
+use crate::stored::{NameIndex, class_and_key, kind_of, list, objects};
+use api::command::PropertyScope;
+use api::history::{Change, ChangedObject, ChangedValue, Fate, name_of};
+use api::keys::{self, PARAMETERS};
+use api::new_ids::renumbered;
+use model::hive::join;
+use model::name::shorten;
+use model::{Guid, Hive, Refusal, Value, WallTime, Win32Code};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Of no meaning here: nothing looks at the times of what is only wanted.
+const NOW: WallTime = WallTime(0);
+
+/// `changes` are all that are known, in their order. What was deleted comes back with new ids: an id stands for one life of an object.
+pub fn revert_change(
+    current: &Hive,
+    changes: &[Change],
+    number: u64,
+    new_id: &mut dyn FnMut() -> Guid,
+) -> Result<Hive, Refusal> {
+    let Some(at) = changes.iter().position(|change| change.number == number) else {
+        let message = match (changes.first(), changes.last()) {
+            (Some(first), Some(last)) => {
+                format!("There is no change {number}: those from {} to {} are known", first.number, last.number)
+            }
+            _ => format!("There is no change {number}: none is known yet"),
+        };
+        return Err(Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, message).next("quorate history"));
+    };
+    let change = &changes[at];
+    if change.is_cut {
+        let message = format!("Change {number} was too large to be kept with what was there before");
+        return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate history"));
+    }
+    let later = &changes[at + 1..];
+    let mut reverter = Reverter { current, names: NameIndex::of(current), hive: current.clone(), later, number };
+    for object in &change.objects {
+        match object.fate {
+            Fate::Deleted => reverter.recreate(object)?,
+            Fate::Made => reverter.delete_created(object)?,
+            Fate::Changed => reverter.restore_values(object)?,
+        }
+    }
+    reverter.check_providers(&change.objects)?;
+    reverter.check_dependents(&change.objects)?;
+    let deleted = change.objects.iter().filter(|object| object.fate == Fate::Deleted);
+    let ids = deleted.map(|object| class_and_key(&object.path));
+    // Affinity rules and resource types have names for keys.
+    let ids = ids.filter(|(class, _)| ![keys::AFFINITY_RULES, keys::RESOURCE_TYPES].contains(class));
+    let ids: Vec<String> = ids.map(|(_, key)| key.to_owned()).collect();
+    Ok(renumbered(&reverter.hive, &ids, new_id))
+}
+
+struct Reverter<'a> {
+    current: &'a Hive,
+    names: NameIndex,
+    hive: Hive,
+    /// The changes after the one that is taken back.
+    later: &'a [Change],
+    number: u64,
+}
+
+impl Reverter<'_> {
+    fn recreate(&mut self, object: &ChangedObject) -> Result<(), Refusal> {
+        let (class, key) = class_and_key(&object.path);
+        if let Some(existing_id) = self.names.id(class, &object.name) {
+            // An id has one life; the keys of rules and types are names.
+            let is_named = [keys::AFFINITY_RULES, keys::RESOURCE_TYPES].contains(&class);
+            let how = if existing_id == key && !is_named { "is still being deleted" } else { "was made again" };
+            let message = format!("Change {} cannot be taken back: {} {how}", self.number, describe_object(object));
+            return Err(Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("quorate history"));
+        }
+        self.hive.create_key(&object.path, NOW)?;
+        object.values.iter().try_for_each(|value| self.set(object, value, value.before.clone()))
+    }
+
+    fn delete_created(&mut self, object: &ChangedObject) -> Result<(), Refusal> {
+        if self.current.key(&object.path).is_none() {
+            return Ok(());
+        }
+        let later = self.later.iter().flat_map(|change| &change.objects).filter(|other| other.path == object.path);
+        for value in later.flat_map(|other| &other.values).filter(|value| !is_members(value)) {
+            let created =
+                object.values.iter().find(|created| (created.scope, &created.name) == (value.scope, &value.name));
+            if !self.is_same(
+                object,
+                value,
+                self.value(object, value),
+                created.and_then(|created| created.after.as_ref()),
+            ) {
+                return Err(self.conflict(object, &value.name, &object.path));
+            }
+        }
+        self.hive.delete_key(&object.path, true, NOW)?;
+        Ok(())
+    }
+
+    fn restore_values(&mut self, object: &ChangedObject) -> Result<(), Refusal> {
+        if self.current.key(&object.path).is_none() {
+            return Err(self.deleted_since(&object.path, &object.name));
+        }
+        for value in &object.values {
+            let current = self.value(object, value).cloned();
+            if is_members(value) {
+                let members = revert_members(current.as_ref(), value);
+                self.set(object, value, Some(Value::MultiSz(members)))?;
+            } else if self.is_same(object, value, current.as_ref(), value.after.as_ref()) {
+                self.set(object, value, value.before.clone())?;
+            } else if !self.is_same(object, value, current.as_ref(), value.before.as_ref())
+                && self.latest_change(&object.path, &value.name).is_some()
+            {
+                return Err(self.conflict(object, &value.name, &object.path));
+            }
+        }
+        Ok(())
+    }
+
+    /// What comes back may name only what is there. Members that are gone are just no longer among the others.
+    fn check_providers(&mut self, changed: &[ChangedObject]) -> Result<(), Refusal> {
+        for object in changed.iter().filter(|object| object.fate != Fate::Made) {
+            let (class, _) = class_and_key(&object.path);
+            let is_changed = |name: &str| object.values.iter().any(|value| value.name == name);
+            for relation in relations::of_class(class).filter(|relation| is_changed(relation.value)) {
+                let Some((of, ids)) = relation.ids(self.hive.value(&object.path, relation.value)) else { continue };
+                let (existing, gone): (Vec<String>, Vec<String>) =
+                    ids.into_iter().partition(|id| self.hive.key(&join(of, id)).is_some());
+                match gone.first() {
+                    None => {}
+                    Some(_) if relation.value == keys::CONTAINS => {
+                        self.hive.set_value(&object.path, relation.value, Value::MultiSz(existing), NOW)?;
+                    }
+                    // Owner lists are for the nodes that there are.
+                    Some(_) if of == keys::NODES => {}
+                    Some(id) => return Err(self.deleted_since(&join(of, id), id)),
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Nothing that stays may name what goes, and no group that goes may have anything that stays.
+    fn check_dependents(&self, changed: &[ChangedObject]) -> Result<(), Refusal> {
+        let created = changed.iter().filter(|object| object.fate == Fate::Made);
+        let gone: BTreeMap<&str, &ChangedObject> = created
+            .filter(|it| self.current.key(&it.path).is_some())
+            .map(|it| (class_and_key(&it.path).1, it))
+            .collect();
+        let in_remaining_groups: BTreeSet<&String> =
+            objects(&self.hive, keys::GROUPS).flat_map(|group| list(group, keys::CONTAINS)).collect();
+        for object in gone.values().filter(|object| class_and_key(&object.path).0 == keys::GROUPS) {
+            let members = self.current.key(&object.path).map_or(&[][..], |key| list(key, keys::CONTAINS));
+            // Those that have come from another group go back there.
+            let resources =
+                members.iter().filter(|id| !in_remaining_groups.contains(id)).map(|id| join(keys::RESOURCES, id));
+            if let Some(resource) = resources.into_iter().find(|path| self.hive.key(path).is_some()) {
+                return Err(self.conflict(object, "", &resource));
+            }
+        }
+        for class in keys::CLASSES.iter().filter(|_| !gone.is_empty()) {
+            for key in objects(&self.hive, class) {
+                for relation in relations::of_class(class) {
+                    let Some((_, ids)) = relation.ids(key.value(relation.value)) else { continue };
+                    if let Some(object) = ids.iter().find_map(|id| gone.get(id.as_str())) {
+                        return Err(self.conflict(object, relation.value, &join(class, key.name())));
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn deleted_since(&self, path: &str, name: &str) -> Refusal {
+        let deleted = |change: &'_ Change| {
+            let object = change.objects.iter().find(|other| other.path == path && other.fate == Fate::Deleted)?;
+            Some((change.number, object.name.clone()))
+        };
+        let (by, name, next) = match self.later.iter().rev().find_map(deleted) {
+            Some((number, name)) => (format!(" by change {number}"), name, revert_command(number)),
+            None => (String::new(), name.to_owned(), "quorate history".to_owned()),
+        };
+        let message = format!(
+            "The {} \"{}\" was deleted{by}, and change {} cannot be taken back without it",
+            kind_of(class_and_key(path).0).name(),
+            shorten(&name),
+            self.number
+        );
+        Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, message).next(next)
+    }
+
+    /// `by`: the object that has something to do with it now, perhaps itself.
+    fn conflict(&self, object: &ChangedObject, value: &str, by: &str) -> Refusal {
+        let latest = self
+            .latest_change(by, value)
+            .or_else(|| self.latest_change(by, ""))
+            .or_else(|| self.latest_change(&object.path, ""));
+        let since = latest.map(|number| format!(" by change {number}")).unwrap_or_default();
+        let how = match by == object.path {
+            true => format!("{value} of {} was changed{since}", describe_object(object)),
+            false => {
+                let (class, key) = class_and_key(by);
+                let name = self.current.key(by).map_or_else(|| key.to_owned(), |key| name_of(class, key));
+                format!(
+                    "The {} \"{}\" was tied to {}{since}",
+                    kind_of(class).name(),
+                    shorten(&name),
+                    describe_object(object)
+                )
+            }
+        };
+        let message = format!("{how}, and change {} cannot be taken back before that", self.number);
+        let next = latest.map_or_else(|| "quorate history".to_owned(), revert_command);
+        Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next(next)
+    }
+
+    /// Nothing was built on a property that was only set to its default.
+    fn is_same(&self, object: &ChangedObject, changed: &ChangedValue, a: Option<&Value>, b: Option<&Value>) -> bool {
+        let is_non_default = |value: &&Value| !is_default(self.current, object, changed, value);
+        a == b || a.filter(is_non_default) == b.filter(is_non_default)
+    }
+
+    /// The latest later change of this value of an object; of any when it is empty.
+    fn latest_change(&self, path: &str, value: &str) -> Option<u64> {
+        let touches_value = |other: &ChangedObject| {
+            other.path == path && (value.is_empty() || other.values.iter().any(|changed| changed.name == value))
+        };
+        self.later.iter().rev().find(|change| change.objects.iter().any(touches_value)).map(|change| change.number)
+    }
+
+    fn value(&self, object: &ChangedObject, value: &ChangedValue) -> Option<&Value> {
+        self.current.value(&path_of(object, value), &value.name)
+    }
+
+    fn set(&mut self, object: &ChangedObject, value: &ChangedValue, to: Option<Value>) -> Result<(), Refusal> {
+        let path = path_of(object, value);
+        if !path.is_empty() && self.hive.key(&path).is_none() {
+            self.hive.create_key(&path, NOW)?;
+        }
+        match to {
+            Some(to) => drop(self.hive.set_value(&path, &value.name, to, NOW)?),
+            None => drop(self.hive.delete_value(&path, &value.name, NOW)?),
+        }
+        Ok(())
+    }
+}
+
+/// The key that has the value.
+fn path_of(object: &ChangedObject, value: &ChangedValue) -> String {
+    match value.scope {
+        PropertyScope::Common => object.path.clone(),
+        PropertyScope::Private => join(&object.path, PARAMETERS),
+    }
+}
+
+fn is_members(value: &ChangedValue) -> bool {
+    value.scope == PropertyScope::Common && value.name == keys::CONTAINS
+}
+
+/// The members that are there now without those that the change added, and with those that it took away.
+fn revert_members(current: Option<&Value>, value: &ChangedValue) -> Vec<String> {
+    let of = |value: Option<&Value>| match value {
+        Some(Value::MultiSz(members)) => members.clone(),
+        _ => Vec::new(),
+    };
+    let (before, after) = (of(value.before.as_ref()), of(value.after.as_ref()));
+    let mut members = of(current);
+    members.retain(|member| before.contains(member) || !after.contains(member));
+    let removed: Vec<String> = before.into_iter().filter(|it| !after.contains(it) && !members.contains(it)).collect();
+    members.extend(removed);
+    members
+}
+
+/// In a sentence.
+fn describe_object(object: &ChangedObject) -> String {
+    format!("the {} \"{}\"", kind_of(class_and_key(&object.path).0).name(), shorten(&object.name))
+}
+
+fn revert_command(number: u64) -> String {
+    format!("quorate revert {number}")
+}

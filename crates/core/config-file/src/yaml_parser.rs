@@ -1,0 +1,324 @@
+//! YAML as a tree whose parts know where they stand. Scalars stay as they were written: what they mean depends on what they are for.
+
+use crate::error::{ConfigFileError, Position};
+use model::fold::{Folded, fold};
+use saphyr_parser::{Event, Marker, Parser, ScalarStyle, ScanError};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// Mappings and lists in each other; a configuration has seven at most.
+const DEPTH_MAX: usize = 32;
+/// Parts of a file, with those that an alias repeats: a few lines can stand for billions.
+const NODES_MAX: usize = 5_000_000;
+/// The key by which one mapping takes over the entries of others.
+const MERGE: &str = "<<";
+
+#[derive(Clone, Debug)]
+pub(crate) struct Node {
+    pub(crate) position: Position,
+    pub(crate) content: Content,
+    /// With everything in it.
+    node_count: usize,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Content {
+    /// `is_plain`: without quotes, and not as a block.
+    Scalar {
+        text: String,
+        is_plain: bool,
+    },
+    List(Vec<Arc<Node>>),
+    Map(Vec<(Key, Arc<Node>)>),
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Key {
+    pub(crate) position: Position,
+    pub(crate) text: String,
+}
+
+impl Node {
+    /// What stands for no value: nothing at all, `~` or `null`.
+    pub(crate) fn is_null(&self) -> bool {
+        matches!(&self.content, Content::Scalar { text, is_plain: true } if matches!(text.as_str(), "" | "~" | "null" | "Null" | "NULL"))
+    }
+}
+
+/// The one document of a file; `None` when there is nothing in it.
+pub(crate) fn read(text: &str) -> Result<Option<Arc<Node>>, ConfigFileError> {
+    let mut reader = Reader::default();
+    for event in Parser::new_from_str(text) {
+        let (event, span) = event.map_err(|error| syntax_error(text, &error))?;
+        reader.handle_event(event, position(&span.start))?;
+    }
+    Ok(reader.document.filter(|document| !document.is_null()))
+}
+
+fn position(marker: &Marker) -> Position {
+    Position { line: marker.line(), column: marker.col() + 1 }
+}
+
+/// What the parser finds, and what people most often have to mend then.
+const HINTS: &[(&str, &str)] = &[
+    (
+        "mapping values are not allowed",
+        "a text with \": \" needs quotes, a key a colon, and keys that belong together the same indentation",
+    ),
+    ("simple key expect", "is there a key without a colon?"),
+    ("did not find expected key", "are keys that belong together indented alike?"),
+    ("did not find expected '-'", "are the lines of the list indented alike?"),
+    ("invalid indentation", "are keys that belong together indented alike?"),
+    ("parsing a flow", "between these brackets, a text with a colon, a comma or a bracket needs quotes"),
+    ("quoted scalar", "is there a quotation mark too few or too many?"),
+    ("character", "a text that begins with a special character needs quotes"),
+];
+
+/// Invisible characters are by far the most common reason, and the hardest to find: a tab among the blanks at the start of a line, a no-break space,
+/// as text copied from a web page has it, and no space after a colon.
+fn syntax_error(text: &str, error: &ScanError) -> ConfigFileError {
+    let found = position(error.marker());
+    for line in [found.line, found.line.saturating_sub(1)] {
+        let Some(content) = line.checked_sub(1).and_then(|line| text.lines().nth(line)) else { continue };
+        let indentation = &content[..content.len() - content.trim_start().len()];
+        let column_of = |text: &str, needle: char| text.chars().position(|c| c == needle).map(|column| column + 1);
+        if let Some(column) = column_of(indentation, '\t') {
+            let message = "there is a tab in the indentation, where YAML takes only spaces";
+            return ConfigFileError::new(Position { line, column }, message);
+        }
+        if let Some(column) = column_of(content, '\u{a0}') {
+            let message = "there is a no-break space, which YAML takes for a letter: write an ordinary one";
+            return ConfigFileError::new(Position { line, column }, message);
+        }
+        if let Some(key) = key_without_space(content) {
+            let column = indentation.chars().count() + key.len() + 2;
+            return ConfigFileError::new(Position { line, column }, format!("there is no space after \"{key}:\""));
+        }
+    }
+    let hint = HINTS.iter().find(|(part, _)| error.info().contains(part));
+    let hint = hint.map(|(_, hint)| format!("; {hint}")).unwrap_or_default();
+    ConfigFileError::new(found, format!("this is no YAML: {}{hint}", error.info()))
+}
+
+/// The key of a line like `type:site`.
+fn key_without_space(line: &str) -> Option<&str> {
+    let (key, rest) = line.trim().split_once(':')?;
+    let is_key = !key.is_empty() && key.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+    let lacks_space = rest.starts_with(|c: char| !c.is_whitespace() && c != '/') && !rest.contains(": ");
+    (is_key && lacks_space).then_some(key)
+}
+
+#[derive(Default)]
+struct Reader {
+    document: Option<Arc<Node>>,
+    /// From the outermost to the innermost.
+    open: Vec<OpenCollection>,
+    /// What aliases stand for.
+    anchors: BTreeMap<usize, Arc<Node>>,
+}
+
+struct OpenCollection {
+    position: Position,
+    anchor: usize,
+    content: OpenContent,
+}
+
+enum OpenContent {
+    List(Vec<Arc<Node>>),
+    Map {
+        entries: Vec<(Key, Arc<Node>)>,
+        /// Whose value comes next, and whether it is [`MERGE`]; in quotes that is an ordinary key.
+        key: Option<(Key, bool)>,
+        /// Mappings whose entries are taken over.
+        merged: Vec<Arc<Node>>,
+    },
+}
+
+impl Reader {
+    fn handle_event(&mut self, event: Event<'_>, position: Position) -> Result<(), ConfigFileError> {
+        match event {
+            Event::DocumentStart(_) if self.document.is_some() => {
+                Err(ConfigFileError::new(position, "a second document begins here, and a configuration is one"))
+            }
+            Event::Scalar(text, style, anchor, _) => {
+                let content = Content::Scalar { text: text.into_owned(), is_plain: style == ScalarStyle::Plain };
+                self.add_node(Node { position, content, node_count: 1 }, anchor)
+            }
+            Event::SequenceStart(anchor, _) => self.open_collection(position, anchor, OpenContent::List(Vec::new())),
+            Event::MappingStart(anchor, _) => {
+                let content = OpenContent::Map { entries: Vec::new(), key: None, merged: Vec::new() };
+                self.open_collection(position, anchor, content)
+            }
+            Event::SequenceEnd | Event::MappingEnd => {
+                let open = self.open.pop().expect("what ends has begun");
+                let anchor = open.anchor;
+                self.add_node(open.close()?, anchor)
+            }
+            Event::Alias(anchor) => match self.anchors.get(&anchor).cloned() {
+                Some(node) => self.add_shared_node(node, position),
+                None => Err(ConfigFileError::new(position, "this alias stands for something that it is a part of")),
+            },
+            _ => Ok(()),
+        }
+    }
+
+    fn open_collection(
+        &mut self,
+        position: Position,
+        anchor: usize,
+        content: OpenContent,
+    ) -> Result<(), ConfigFileError> {
+        if self.open.len() == DEPTH_MAX {
+            return Err(ConfigFileError::new(position, "this is nested deeper than anything in a configuration"));
+        }
+        self.open.push(OpenCollection { position, anchor, content });
+        Ok(())
+    }
+
+    /// An anchor of 0 is none.
+    fn add_node(&mut self, node: Node, anchor: usize) -> Result<(), ConfigFileError> {
+        let (position, node) = (node.position, Arc::new(node));
+        if anchor > 0 {
+            self.anchors.insert(anchor, Arc::clone(&node));
+        }
+        self.add_shared_node(node, position)
+    }
+
+    /// Into what is open; `position` is that of the alias, where it is one.
+    fn add_shared_node(&mut self, node: Arc<Node>, position: Position) -> Result<(), ConfigFileError> {
+        match self.open.last_mut().map(|open| &mut open.content) {
+            None => self.document = Some(node),
+            Some(OpenContent::List(items)) => items.push(node),
+            Some(OpenContent::Map { entries, key, merged }) => match key.take() {
+                Some((_, true)) => merged.push(node),
+                Some((of, _)) => entries.push((of, node)),
+                None => {
+                    let Content::Scalar { text, is_plain } = &node.content else {
+                        return Err(ConfigFileError::new(position, "a key is one text, and no list or mapping"));
+                    };
+                    *key = Some((Key { position, text: text.clone() }, *is_plain && text == MERGE));
+                }
+            },
+        }
+        Ok(())
+    }
+}
+
+impl OpenCollection {
+    fn close(self) -> Result<Node, ConfigFileError> {
+        let content = match self.content {
+            OpenContent::List(items) => Content::List(items),
+            OpenContent::Map { entries, merged, .. } => Content::Map(with_merged(entries, merged)?),
+        };
+        let node_count = 1 + match &content {
+            Content::Scalar { .. } => 0,
+            Content::List(items) => items.iter().map(|item| item.node_count).sum::<usize>(),
+            Content::Map(entries) => entries.iter().map(|(_, value)| 1 + value.node_count).sum(),
+        };
+        if node_count > NODES_MAX {
+            return Err(ConfigFileError::new(self.position, "aliases repeat too much here"));
+        }
+        Ok(Node { position: self.position, content, node_count })
+    }
+}
+
+/// Its own entries come first, and those of an earlier mapping before those of a later one.
+fn with_merged(
+    mut entries: Vec<(Key, Arc<Node>)>,
+    merged: Vec<Arc<Node>>,
+) -> Result<Vec<(Key, Arc<Node>)>, ConfigFileError> {
+    if merged.is_empty() {
+        return Ok(entries);
+    }
+    let mut known: BTreeSet<Folded> = entries.iter().map(|(key, _)| fold(&key.text)).collect();
+    let mut seen = 0;
+    for node in merged {
+        let sources = match &node.content {
+            Content::List(items) => items.clone(),
+            _ => vec![node],
+        };
+        for source in sources {
+            let Content::Map(source_entries) = &source.content else {
+                return Err(ConfigFileError::new(
+                    source.position,
+                    "<< takes over the entries of a mapping, and this is none",
+                ));
+            };
+            seen += 1 + source_entries.len();
+            if seen > NODES_MAX {
+                return Err(ConfigFileError::new(source.position, "aliases repeat too much here"));
+            }
+            entries.extend(source_entries.iter().filter(|(key, _)| known.insert(fold(&key.text))).cloned());
+        }
+    }
+    Ok(entries)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// As a JSON that keeps the order.
+    fn render(node: &Node) -> String {
+        match &node.content {
+            Content::Scalar { text, is_plain: true } => text.clone(),
+            Content::Scalar { text, .. } => format!("{text:?}"),
+            Content::List(items) => format!("[{}]", items.iter().map(|it| render(it)).collect::<Vec<_>>().join(",")),
+            Content::Map(entries) => {
+                let entries = entries.iter().map(|(key, value)| format!("{}:{}", key.text, render(value)));
+                format!("{{{}}}", entries.collect::<Vec<_>>().join(","))
+            }
+        }
+    }
+
+    fn tree(text: &str) -> String {
+        read(text)
+            .map_or_else(|problem| problem.to_string(), |node| node.map_or("nothing".into(), |node| render(&node)))
+    }
+
+    #[test]
+    fn scalars_are_kept_as_written() {
+        assert_eq!(tree("a: yes\nb: '1'\nc: [0x10, ~]\nd:\n"), "{a:yes,b:\"1\",c:[0x10,~],d:}");
+        assert_eq!(tree("a: 1\r\nb: 2\r\n"), "{a:1,b:2}");
+        for nothing in ["", "\n\n", "# only a comment\n", "---\n", "~"] {
+            assert_eq!(tree(nothing), "nothing", "{nothing:?}");
+        }
+    }
+
+    #[test]
+    fn aliases_and_merge_keys_are_resolved() {
+        assert_eq!(tree("a: &x {p: 1, q: 2}\nb: *x\n"), "{a:{p:1,q:2},b:{p:1,q:2}}");
+        assert_eq!(tree("a: &x {p: 1, q: 2}\nb:\n  <<: *x\n  P: 3\n"), "{a:{p:1,q:2},b:{P:3,q:2}}");
+        assert_eq!(tree("'<<': 1\n"), "{<<:1}");
+        assert_eq!(tree("a: &x [*x]\n"), "line 1, column 8: this alias stands for something that it is a part of");
+        assert!(tree("a: &x 1\nb:\n  <<: *x\n").contains("this is none"));
+    }
+
+    #[test]
+    fn invalid_yaml_is_reported_with_hints() {
+        assert_eq!(
+            tree("groups:\n\tWeb:\n"),
+            "line 2, column 1: there is a tab in the indentation, where YAML takes only spaces"
+        );
+        assert!(tree("a: [1\nb: 2\n").contains("no YAML"));
+        assert_eq!(tree("type:site\nb: 2\n"), "line 1, column 6: there is no space after \"type:\"");
+        for (text, advice) in [
+            ("a:\n  b: 1\n    c: 2\n", "the same indentation"),
+            ("a: {b: /bin/x --y: z}\n", "needs quotes"),
+            ("groups\n  Web:\n", "a key a colon"),
+            ("a: \"b\n", "quotation mark"),
+            ("a: @b\n", "needs quotes"),
+        ] {
+            assert!(tree(text).contains(advice), "{text}: {}", tree(text));
+        }
+        assert!(tree("a:\u{a0}1\nb: 2\n").starts_with("line 1, column 3: there is a no-break space"));
+        assert!(tree("a: 1\n---\nb: 2\n").starts_with("line 2") || tree("a: 1\n---\nb: 2\n").starts_with("line 3"));
+        assert!(tree(&["[".repeat(100), "]".repeat(100)].concat()).contains("nested deeper"));
+        let mut bomb = "a0: &a0 [x, x, x, x, x, x, x, x, x, x]\n".to_owned();
+        for level in 1..9 {
+            let below = format!("*a{}", level - 1);
+            bomb += &format!("a{level}: &a{level} [{}]\n", vec![below; 10].join(", "));
+        }
+        assert!(tree(&bomb).contains("aliases repeat"), "{}", tree(&bomb));
+    }
+}

@@ -1,0 +1,166 @@
+//! Whether a leader had better let another node lead.
+//!
+//! Two faults stop a cluster while the log's own check of its quorum sees nothing, because it goes over TCP and memory. A leader
+//! that hears nobody over UDP, or is not heard, grants no leases, and everybody's ends (leases, "The time this takes"). A leader
+//! whose disk hangs commits through the disks of the others, applies nothing, and answers nobody.
+
+use cluster_state::State;
+use consensus::io::Status;
+use model::{BootTime, NodeId};
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+/// A write that takes longer than this is not slow, it hangs.
+const DISK_TIMEOUT_MS: u64 = 2_000;
+
+/// What is seen at a tick.
+pub struct HealthSample {
+    pub now: BootTime,
+    pub is_leader: bool,
+    /// It is a member, as far as it knows, so that it asks for its own lease.
+    pub is_member: bool,
+    /// When the latest round of lease questions began that a quorum has answered; 0: none yet.
+    pub quorum_confirmed: BootTime,
+    /// When the oldest batch was given to the disk that is not written yet.
+    pub unwritten_since: Option<BootTime>,
+    /// L and SameSubnetDelay.
+    pub lease_ms: u64,
+    pub delay_ms: u64,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LeaderFault {
+    NoQuorumResponse { silent_ms: u64 },
+    DiskHangs { waited_ms: u64 },
+}
+
+#[derive(Default)]
+pub struct LeaderHealth {
+    /// Since when it has had its chance: since it leads, or since it was last found unfit.
+    since: Option<BootTime>,
+    /// The same for the answers to its questions, which it asks as a member.
+    rounds_since: Option<BootTime>,
+    /// Who was asked to lead in its place, until all were.
+    tried: BTreeSet<NodeId>,
+}
+
+impl LeaderHealth {
+    /// Says so once, and again after as long if nothing has changed.
+    pub fn check(&mut self, sample: &HealthSample) -> Option<LeaderFault> {
+        if !sample.is_leader {
+            *self = LeaderHealth { tried: std::mem::take(&mut self.tried), ..LeaderHealth::default() };
+            return None;
+        }
+        let since = *self.since.get_or_insert(sample.now);
+        self.rounds_since = self.rounds_since.or(Some(sample.now)).filter(|_| sample.is_member);
+        let waited_ms = |from: BootTime| sample.now.since_ns(from) / 1_000_000;
+        // Half a lease leaves the other half for the change; its own renewal asks for a round each delay.
+        let silence_timeout_ms = (sample.lease_ms / 2).max(2 * sample.delay_ms);
+        let silent_ms =
+            self.rounds_since.map_or(0, |rounds_start| waited_ms(sample.quorum_confirmed.max(rounds_start)));
+        let hanging = sample.unwritten_since.filter(|from| waited_ms(since.max(*from)) > DISK_TIMEOUT_MS);
+        let fault = match hanging {
+            Some(from) => Some(LeaderFault::DiskHangs { waited_ms: waited_ms(from) }),
+            None if silent_ms > silence_timeout_ms => Some(LeaderFault::NoQuorumResponse { silent_ms }),
+            None => None,
+        };
+        if fault.is_some() {
+            (self.since, self.rounds_since) = (Some(sample.now), self.rounds_since.and(Some(sample.now)));
+        }
+        fault
+    }
+
+    /// Whom such a leader asks: of the other voters whose services are there, the one that was heard last, and each once before any a second time.
+    pub fn choose_next_leader(
+        &mut self,
+        me: NodeId,
+        status: &Status,
+        state: &State,
+        last_seen: impl Fn(NodeId) -> Option<BootTime>,
+    ) -> Option<NodeId> {
+        let candidates = transfer_candidates(me, status, state);
+        if candidates.iter().all(|node| self.tried.contains(node)) {
+            self.tried.clear();
+        }
+        let untried = candidates.into_iter().filter(|node| !self.tried.contains(node));
+        let next_leader = untried.min_by_key(|node| Reverse(last_seen(*node)))?;
+        self.tried.insert(next_leader);
+        Some(next_leader)
+    }
+}
+
+/// One whose disk has hung since the cluster started has applied nothing, and knows of no services: it may ask all.
+fn transfer_candidates(me: NodeId, status: &Status, state: &State) -> Vec<NodeId> {
+    let others: Vec<NodeId> = status.voters.nodes().map(|voter| voter.node).filter(|node| *node != me).collect();
+    let up: Vec<NodeId> = others.iter().copied().filter(|node| state.active_incarnation(*node).is_some()).collect();
+    if up.is_empty() { others } else { up }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(ms: u64) -> BootTime {
+        BootTime(0).plus_ms(ms)
+    }
+
+    fn sample(now_ms: u64, confirmed_ms: u64, unwritten_ms: Option<u64>) -> HealthSample {
+        HealthSample {
+            now: at(now_ms),
+            is_leader: true,
+            is_member: true,
+            quorum_confirmed: at(confirmed_ms),
+            unwritten_since: unwritten_ms.map(at),
+            lease_ms: 1_000,
+            delay_ms: 250,
+        }
+    }
+
+    #[test]
+    fn leader_without_responses_is_unhealthy_after_half_a_lease() {
+        let mut health = LeaderHealth::default();
+        // The confirmation is of an earlier leadership: this one has its own time.
+        assert_eq!(health.check(&sample(10_000, 3_000, None)), None);
+        assert_eq!(health.check(&sample(10_500, 3_000, None)), None);
+        assert_eq!(health.check(&sample(10_501, 3_000, None)), Some(LeaderFault::NoQuorumResponse { silent_ms: 501 }));
+        assert_eq!(health.check(&sample(10_900, 3_000, None)), None, "the next node is given its time");
+        assert_eq!(health.check(&sample(11_002, 3_000, None)), Some(LeaderFault::NoQuorumResponse { silent_ms: 501 }));
+    }
+
+    #[test]
+    fn leader_with_responses_stays_healthy() {
+        let mut health = LeaderHealth::default();
+        for now in (10_000..60_000).step_by(50) {
+            assert_eq!(health.check(&sample(now, now - 400, Some(now - 300))), None);
+        }
+    }
+
+    #[test]
+    fn long_heartbeat_interval_extends_the_timeout() {
+        let mut health = LeaderHealth::default();
+        let infrequent = |now| HealthSample { lease_ms: 3_000, delay_ms: 2_000, ..sample(now, 10_000, None) };
+        assert_eq!(health.check(&infrequent(10_000)), None);
+        assert_eq!(health.check(&infrequent(14_000)), None);
+        assert_eq!(health.check(&infrequent(14_001)), Some(LeaderFault::NoQuorumResponse { silent_ms: 4_001 }));
+    }
+
+    #[test]
+    fn leader_with_hung_disk_is_unhealthy() {
+        let mut health = LeaderHealth::default();
+        assert_eq!(health.check(&sample(10_000, 10_000, Some(10_000))), None);
+        assert_eq!(health.check(&sample(12_000, 12_000, Some(10_000))), None);
+        assert_eq!(
+            health.check(&sample(12_001, 12_000, Some(10_000))),
+            Some(LeaderFault::DiskHangs { waited_ms: 2_001 })
+        );
+        let joining = HealthSample { is_member: false, ..sample(14_002, 0, Some(10_000)) };
+        assert_eq!(
+            health.check(&joining),
+            Some(LeaderFault::DiskHangs { waited_ms: 4_002 }),
+            "it has not applied its own join"
+        );
+        let follower = HealthSample { is_leader: false, ..sample(14_003, 14_000, Some(10_000)) };
+        assert_eq!(health.check(&follower), None);
+        assert_eq!(health.check(&sample(15_000, 14_900, Some(10_000))), None, "it leads again");
+    }
+}

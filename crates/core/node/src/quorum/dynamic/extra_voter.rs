@@ -1,0 +1,100 @@
+//! The voter that is no node: where the votes of the nodes are even, one more makes a majority possible (policies 14). It is the witness, or
+//! the second vote of a node while there is no witness that answers.
+
+use super::VoterStep;
+use cluster_state::view::quorum_votes::Electorate;
+use consensus::io::{ExtraVote, IntroductionStatus, Role, Status, VoterChange};
+use model::VoterId;
+
+/// The second vote that somebody has, and whose it is.
+pub(super) fn second_vote(status: &Status) -> Option<(VoterId, VoterId)> {
+    status.voters.voters.iter().find_map(|voter| Some((*voter, voter.second_of()?)))
+}
+
+/// Nobody votes alone beside it: a leader that is to lose its vote, and has no heir yet, keeps a majority.
+fn needs_tie_breaker(voting: usize) -> bool {
+    voting > 0 && voting.is_multiple_of(2)
+}
+
+pub(super) fn adds_vote(step: &VoterStep) -> bool {
+    matches!(step, VoterStep::Introduce(_) | VoterStep::Change(VoterChange::AddVoter(_)))
+}
+
+/// The witness is to vote, and its place has not answered yet.
+pub(super) fn is_witness_pending(nodes: &Electorate, status: &Status, voting: usize) -> bool {
+    let is_pending = matches!(status.extra.introduced, Some((_, IntroductionStatus::Pending)));
+    nodes.witness.is_some() && needs_tie_breaker(voting) && is_pending
+}
+
+/// The witness votes and does not answer: a node that is left alone with it could decide nothing any more.
+pub(super) fn is_witness_unresponsive(status: &Status) -> bool {
+    has_witness(status) && !status.extra.has_responded
+}
+
+fn has_witness(status: &Status) -> bool {
+    status.voters.voters.iter().any(|voter| voter.is_extra() && voter.second_of().is_none())
+}
+
+/// The witness votes and is not needed: the nodes agree without it, whether or not the cluster takes each of them for a member.
+pub(super) fn is_witness_idle(status: &Status) -> bool {
+    has_witness(status) && !matches!(status.extra.vote, ExtraVote::InUse { .. })
+}
+
+/// `me` is about to go, and the voters that stay wait for one more vote that is coming: the witness, or the second vote of one of them. While
+/// `me` leads, they may not know of it.
+pub(crate) fn is_needed_for_quorum(me: VoterId, nodes: &Electorate, status: &Status) -> bool {
+    let voters = &status.voters;
+    let is_up = |voter: &VoterId| nodes.nodes.iter().any(|elector| elector.voter == *voter && elector.is_active);
+    let has_other_voter = voters.nodes().any(|voter| voter != me && is_up(&voter));
+    let is_even = voters.voters.contains(&me) && voters.nodes().count().is_multiple_of(2);
+    let has_extra = voters.voters.iter().any(|voter| voter.is_extra() && voter.second_of() != Some(me));
+    nodes.is_dynamic && has_other_voter && is_even && (!has_extra || status.role == Role::Leader)
+}
+
+/// The next step for it. `leaving`: who is to lose its vote after that.
+pub(super) fn plan(me: VoterId, nodes: &Electorate, status: &Status, leaving: Option<VoterId>) -> Option<VoterStep> {
+    let current = status.voters.voters.iter().copied().find(|voter| voter.is_extra());
+    let staying: Vec<VoterId> = status.voters.nodes().filter(|voter| Some(*voter) != leaving).collect();
+    let is_desired = needs_tie_breaker(staying.len());
+    let desired = match nodes.witness.filter(|_| is_desired).map(|place| VoterId::witness(place, status.term)) {
+        None => None,
+        Some(witness) => match current.filter(|current| current.witness_place() == witness.witness_place()) {
+            Some(_) if !status.extra.is_unreachable => return None,
+            Some(silent) => return Some(VoterStep::Change(VoterChange::Remove(silent))),
+            None => match status.extra.introduced.filter(|(introduced, _)| *introduced == witness) {
+                None => return Some(VoterStep::Introduce(witness)),
+                Some((_, IntroductionStatus::Pending)) => return None,
+                Some((_, IntroductionStatus::Found)) => Some(witness),
+                // The witness before it is better than a second vote.
+                Some((_, IntroductionStatus::Unreachable)) if has_witness(status) && !status.extra.is_unreachable => {
+                    return None;
+                }
+                Some((_, IntroductionStatus::Unreachable)) => None,
+            },
+        },
+    };
+    // The next leader gives one to itself: another node may not know yet that it has it, when nobody else can lead.
+    let gives_second = is_desired && leaving != Some(me);
+    let desired = desired.or_else(|| second(me, nodes, status, &staying).filter(|_| gives_second));
+    // A node may be out of reach long before it is Down. Without the extra vote, the others could not even remove it.
+    let is_needed =
+        matches!(status.extra.vote, ExtraVote::InUse { .. }) && needs_tie_breaker(status.voters.nodes().count());
+    match (current, desired) {
+        (Some(old), desired) if desired != Some(old) && !is_needed => Some(VoterStep::Change(VoterChange::Remove(old))),
+        (None, Some(new)) => Some(VoterStep::Change(VoterChange::AddVoter(new))),
+        _ => None,
+    }
+}
+
+/// Who has it keeps it as long as it is there and votes itself; then the leader, unless another one is to be preferred.
+fn second(me: VoterId, nodes: &Electorate, status: &Status, staying: &[VoterId]) -> Option<VoterId> {
+    let is_up = |voter: &VoterId| nodes.nodes.iter().any(|elector| elector.voter == *voter && elector.is_active);
+    let holder = second_vote(status).map(|(_, of)| of);
+    let up = staying.iter().copied().filter(is_up);
+    let best = up
+        .min_by_key(|voter| (Some(voter.node) == nodes.lowest_priority, Some(*voter) != holder, *voter != me, *voter));
+    best.filter(|_| nodes.is_dynamic).map(VoterId::second)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,212 @@
+//! How the votes change, step by step, with the one that is no node.
+
+use crate::quorum::dynamic::{VoterPlanner, VoterStep, is_needed_for_quorum};
+use cluster_state::config::topology::Outermost;
+use cluster_state::view::quorum_votes::{Elector, Electorate};
+use consensus::io::{ExtraVote, ExtraVoterStatus, IntroductionStatus, Role, Status, VoterChange, Voters};
+use model::{BootTime, NodeId, VoterId};
+
+const PLACE: u16 = 1;
+const TERM: u64 = 7;
+
+fn voter(node: u32) -> VoterId {
+    VoterId { node: NodeId(node), storage: 1 }
+}
+
+fn electorate(all: u32, down: &[u32], witness: bool) -> Electorate {
+    let elector = |node| Elector {
+        voter: voter(node),
+        may_vote: true,
+        is_active: !down.contains(&node),
+        fault_domains: (Outermost::Node(NodeId(node)), None),
+    };
+    let nodes = (1..=all).map(elector).collect();
+    Electorate {
+        nodes,
+        witness: witness.then_some(PLACE),
+        is_dynamic: true,
+        lowest_priority: None,
+        assigns_votes: true,
+    }
+}
+
+/// A leader with the configuration of its log.
+struct Fixture {
+    me: u32,
+    voters: Vec<VoterId>,
+    introduced: Option<(VoterId, IntroductionStatus)>,
+    is_unreachable: bool,
+    extra_vote: ExtraVote,
+    targets: VoterPlanner,
+    now: BootTime,
+}
+
+impl Fixture {
+    fn new(me: u32, nodes: &[u32]) -> Fixture {
+        let voters = nodes.iter().map(|node| voter(*node)).collect();
+        let (targets, now) = (VoterPlanner::default(), BootTime(0));
+        Fixture { me, voters, introduced: None, is_unreachable: false, extra_vote: ExtraVote::None, targets, now }
+    }
+
+    /// The voters after each change, until nothing changes for long: `1 2 w`, or `1 2 +1` with a second vote of node 1.
+    fn settle(&mut self, nodes: &Electorate) -> Vec<String> {
+        let (mut steps, mut idle_rounds) = (Vec::new(), 0);
+        while idle_rounds < 20 {
+            self.now = self.now.plus_ms(1_000);
+            let all: Vec<VoterId> = nodes.nodes.iter().map(|elector| elector.voter).collect();
+            let learners = all.iter().copied().filter(|node| !self.voters.contains(node)).collect();
+            let (is_unreachable, introduced, extra_vote) = (self.is_unreachable, self.introduced, self.extra_vote);
+            let status = Status {
+                term: TERM,
+                voters: Voters { voters: self.voters.clone(), learners, outgoing: vec![] },
+                extra: ExtraVoterStatus {
+                    introduced,
+                    is_unreachable,
+                    has_responded: !is_unreachable,
+                    vote: extra_vote,
+                },
+                progress: all.into_iter().map(|node| (node, 1)).collect(),
+                ..Status::default()
+            };
+            idle_rounds += 1;
+            match self.targets.plan_for(self.now, voter(self.me), nodes, &status) {
+                None => continue,
+                Some(VoterStep::Introduce(witness)) => self.introduced = Some((witness, IntroductionStatus::Found)),
+                Some(VoterStep::TransferTo(next_leader)) => self.me = next_leader.node.0,
+                Some(VoterStep::Change(change)) => {
+                    match change {
+                        VoterChange::AddVoter(new) => self.voters.push(new),
+                        VoterChange::AddLearner(old) | VoterChange::Remove(old) => self.voters.retain(|it| *it != old),
+                    }
+                    steps.push(self.describe());
+                }
+            }
+            idle_rounds = 0;
+            assert!(steps.len() < 30, "no end: {steps:?}");
+        }
+        steps
+    }
+
+    fn describe(&self) -> String {
+        let mut voters = self.voters.clone();
+        voters.sort_unstable_by_key(|voter| (voter.is_extra(), *voter));
+        let name = |voter: &VoterId| match voter.second_of() {
+            Some(of) => format!("+{}", of.node),
+            None if voter.is_extra() => "w".into(),
+            None => voter.node.to_string(),
+        };
+        voters.iter().map(name).collect::<Vec<_>>().join(" ")
+    }
+}
+
+#[test]
+fn two_nodes_use_a_second_vote() {
+    let mut fixture = Fixture::new(2, &[1, 2]);
+    assert_eq!(fixture.settle(&electorate(2, &[], false)), ["1 2 +2"]);
+    // The other one leads, and is asked to stop: who stays gets the vote first.
+    fixture.me = 1;
+    assert_eq!(fixture.settle(&electorate(2, &[2], false)), ["1 2", "1 2 +1"]);
+    // No third node votes beside it.
+    assert_eq!(fixture.settle(&electorate(3, &[], false)), ["1 2", "1 2 3"]);
+    assert_eq!(fixture.settle(&electorate(2, &[], false)), ["1 2", "1 2 +1"]);
+    let weakest = Electorate { lowest_priority: Some(NodeId(1)), ..electorate(2, &[], false) };
+    assert_eq!(fixture.settle(&weakest), ["1 2", "1 2 +2"]);
+}
+
+#[test]
+fn witness_votes_with_an_even_number_of_nodes() {
+    let mut fixture = Fixture::new(1, &[1, 2]);
+    assert_eq!(fixture.settle(&electorate(2, &[], true)), ["1 2 w"]);
+    assert_eq!(fixture.settle(&electorate(3, &[], true)), ["1 2 3 w", "1 2 3"]);
+    assert_eq!(fixture.settle(&electorate(3, &[], false)), Vec::<String>::new());
+}
+
+#[test]
+fn five_nodes_with_witness_survive_sequential_failures() {
+    let mut fixture = Fixture::new(1, &[1, 2, 3, 4, 5]);
+    assert_eq!(fixture.settle(&electorate(5, &[5], true)), ["1 2 3 4 5 w", "1 2 3 4 w"]);
+    assert_eq!(fixture.settle(&electorate(5, &[4, 5], true)), ["1 2 3 w", "1 2 3"]);
+    assert_eq!(fixture.settle(&electorate(5, &[3, 4, 5], true)), ["1 2 3 w", "1 2 w"]);
+    // With its vote and the witness's node 1 is a majority.
+    assert_eq!(fixture.settle(&electorate(5, &[2, 3, 4, 5], true)), Vec::<String>::new());
+    let back = fixture.settle(&electorate(5, &[], true));
+    assert_eq!(back.last().map(String::as_str), Some("1 2 3 4 5"));
+}
+
+#[test]
+fn unresponsive_witness_is_replaced_by_a_second_vote() {
+    let mut fixture = Fixture::new(1, &[1, 2]);
+    fixture.settle(&electorate(2, &[], true));
+    (fixture.is_unreachable, fixture.introduced) =
+        (true, Some((VoterId::witness(PLACE, TERM), IntroductionStatus::Unreachable)));
+    assert_eq!(fixture.settle(&electorate(2, &[], true)), ["1 2", "1 2 +1"]);
+    (fixture.is_unreachable, fixture.introduced) =
+        (false, Some((VoterId::witness(PLACE, TERM), IntroductionStatus::Found)));
+    assert_eq!(fixture.settle(&electorate(2, &[], true)), ["1 2", "1 2 w"]);
+}
+
+#[test]
+fn witness_keeps_its_vote_until_its_replacement_responds() {
+    let mut fixture = Fixture::new(1, &[1, 2]);
+    fixture.settle(&electorate(2, &[], true));
+    let moved = Electorate { witness: Some(PLACE + 1), ..electorate(2, &[], true) };
+    fixture.introduced = Some((VoterId::witness(PLACE + 1, TERM), IntroductionStatus::Unreachable));
+    assert_eq!(fixture.settle(&moved), Vec::<String>::new());
+    fixture.introduced = Some((VoterId::witness(PLACE + 1, TERM), IntroductionStatus::Found));
+    assert_eq!(fixture.settle(&moved), ["1 2", "1 2 w"]);
+}
+
+/// Node 2 may vote no more, and is no member at the moment. If its service follows the log, the last node never depends on the witness.
+#[test]
+fn last_node_depends_on_witness_only_if_necessary() {
+    let mut weighted = electorate(2, &[2], true);
+    weighted.nodes[1].may_vote = false;
+    let steps = |extra_vote| {
+        let mut fixture = Fixture::new(1, &[1, 2]);
+        fixture.settle(&electorate(2, &[], true));
+        fixture.extra_vote = extra_vote;
+        fixture.settle(&weighted)
+    };
+    assert_eq!(steps(ExtraVote::None), ["1 2", "1"]);
+    assert_eq!(steps(ExtraVote::InUse { was_free: true }), ["1 w", "1"]);
+}
+
+/// The leader may vote no more.
+#[test]
+fn node_losing_its_vote_gets_no_second_vote() {
+    let mut weighted = electorate(3, &[], false);
+    weighted.nodes[0].may_vote = false;
+    assert_eq!(Fixture::new(1, &[1, 2, 3]).settle(&weighted), ["1 2 3 +2", "2 3 +2"]);
+    let mut fixture = Fixture::new(1, &[1, 2, 3]);
+    fixture.voters.push(VoterId::second(voter(1)));
+    assert_eq!(fixture.settle(&weighted), ["1 2 3", "1 2 3 +2", "2 3 +2"]);
+}
+
+#[test]
+fn eviction_leaves_the_remaining_node_a_majority() {
+    let mut fixture = Fixture::new(1, &[1, 2]);
+    fixture.settle(&electorate(2, &[], false));
+    // Node 2 was down, and is no node any more.
+    assert_eq!(fixture.settle(&electorate(1, &[], false)), ["1 +1", "1"]);
+}
+
+/// The voters, who leads, who is not there: may node 2 go?
+#[test]
+fn node_stays_until_the_rest_has_a_majority() {
+    let (one, two, three) = (voter(1), voter(2), voter(3));
+    let is_needed = |voters: &[VoterId], leader: u32, down: &[u32]| {
+        let status = Status {
+            role: if leader == 2 { Role::Leader } else { Role::Follower },
+            voters: Voters { voters: voters.to_vec(), ..Voters::default() },
+            ..Status::default()
+        };
+        is_needed_for_quorum(two, &electorate(3, down, false), &status)
+    };
+    assert!(is_needed(&[one, two, VoterId::second(two)], 1, &[2, 3]), "the second vote is its own");
+    assert!(is_needed(&[one, two], 1, &[2, 3]), "the second vote is on its way");
+    assert!(!is_needed(&[one, two, VoterId::second(one)], 1, &[2, 3]));
+    assert!(is_needed(&[one, two, VoterId::second(one)], 2, &[2, 3]), "node 1 may not know yet that it has it");
+    assert!(!is_needed(&[one, two, three], 1, &[2]));
+    assert!(!is_needed(&[one, two, VoterId::second(two)], 1, &[1, 2, 3]), "all stop");
+    assert!(!is_needed(&[one], 1, &[2]), "it has no vote");
+}

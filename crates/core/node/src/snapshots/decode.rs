@@ -1,0 +1,20 @@
+//! The state in a snapshot.
+
+use crate::node::NodeError;
+use cluster_state::State;
+use consensus::io::Snapshot;
+use model::VersionRange;
+
+/// Whether this version can read a snapshot that a peer has sent. To be asked before it is handed in as a message: it replaces
+/// everything that this node has on its disk, and a node that cannot read its own snapshot does not start.
+pub fn check_snapshot(snapshot: &Snapshot) -> Result<(), NodeError> {
+    decode_state(snapshot, model::level::SUPPORTED_VERSIONS).map(|_| ())
+}
+
+pub(crate) fn decode_state(snapshot: &Snapshot, versions: VersionRange) -> Result<State, NodeError> {
+    let image = store_proto::snapshot::decode_snapshot(&snapshot.data)
+        .map_err(|error| NodeError::Snapshot(error.to_string()))?;
+    let state = State::from_image(image).map_err(|error| NodeError::Snapshot(error.to_string()))?;
+    state.check_runnable(versions).map_err(NodeError::Snapshot)?;
+    Ok(state)
+}

@@ -1,0 +1,116 @@
+//! When to take a snapshot, and how much of the log stays behind it.
+
+pub(crate) mod decode;
+
+/// Entries kept behind a snapshot, so that a follower that was away for a moment needs no snapshot.
+const TRAILING_ENTRIES: u64 = 1_000;
+/// A snapshot is due after so many entries ...
+const INTERVAL_ENTRIES: u64 = 20_000;
+/// ... or so many bytes of them ...
+const INTERVAL_BYTES: u64 = 16 << 20;
+/// ... but not before the log has grown by this share of the last snapshot, so that a large state is not written all the time.
+const MIN_GROWTH_DIVISOR: u64 = 4;
+
+pub(crate) struct SnapshotSchedule {
+    interval_entries: u64,
+    trailing_entries: u64,
+    in_progress: bool,
+    follower_needs_one: bool,
+    last_index: u64,
+    last_bytes: u64,
+    bytes_since: u64,
+}
+
+impl Default for SnapshotSchedule {
+    fn default() -> SnapshotSchedule {
+        SnapshotSchedule {
+            interval_entries: INTERVAL_ENTRIES,
+            trailing_entries: TRAILING_ENTRIES,
+            in_progress: false,
+            follower_needs_one: false,
+            last_index: 0,
+            last_bytes: 0,
+            bytes_since: 0,
+        }
+    }
+}
+
+impl SnapshotSchedule {
+    pub(crate) fn set_interval(&mut self, entries: u64, trailing: u64) {
+        self.interval_entries = entries;
+        self.trailing_entries = trailing;
+    }
+
+    /// The state was read from a snapshot, at start or because this node was far behind.
+    pub(crate) fn restore(&mut self, index: u64, bytes: u64) {
+        let (interval_entries, trailing_entries) = (self.interval_entries, self.trailing_entries);
+        let fresh = SnapshotSchedule::default();
+        *self = SnapshotSchedule { interval_entries, trailing_entries, last_index: index, last_bytes: bytes, ..fresh };
+    }
+
+    pub(crate) fn record_applied_bytes(&mut self, bytes: usize) {
+        self.bytes_since += bytes as u64;
+    }
+
+    pub(crate) fn request_for_follower(&mut self) {
+        self.follower_needs_one = true;
+    }
+
+    pub(crate) fn is_due(&self, applied: u64) -> bool {
+        let entries = applied.saturating_sub(self.last_index);
+        let grown = entries >= self.interval_entries || self.bytes_since >= INTERVAL_BYTES;
+        let due = grown && self.bytes_since >= self.last_bytes / MIN_GROWTH_DIVISOR;
+        !self.in_progress && applied > 0 && (due || self.follower_needs_one)
+    }
+
+    /// True when a task is to be given out now; marks it as under way.
+    pub(crate) fn start(&mut self, applied: u64) -> bool {
+        if !self.is_due(applied) {
+            return false;
+        }
+        self.in_progress = true;
+        self.bytes_since = 0;
+        true
+    }
+
+    /// The task is done: gives the index up to which the log may be dropped.
+    pub(crate) fn finish(&mut self, index: u64, bytes: u64) -> u64 {
+        self.in_progress = false;
+        self.follower_needs_one = false;
+        self.last_index = index;
+        self.last_bytes = bytes;
+        index.saturating_sub(self.trailing_entries)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn snapshots_run_one_at_a_time_and_tolerate_late_completion() {
+        let mut snapshots = SnapshotSchedule::default();
+        snapshots.set_interval(10, 3);
+        assert!(!snapshots.start(9));
+        assert!(snapshots.start(10));
+        snapshots.request_for_follower();
+        assert!(!snapshots.start(11), "one is under way");
+        // The leader's snapshot is installed meanwhile.
+        snapshots.restore(50, 0);
+        assert_eq!(snapshots.finish(10, 0), 7);
+        assert!(snapshots.start(50), "the next one is counted from the older one: early, never too late");
+        assert_eq!(snapshots.finish(50, 0), 47);
+        assert!(!snapshots.start(40), "never a negative distance");
+    }
+
+    #[test]
+    fn snapshot_of_large_state_waits_for_log_growth() {
+        let mut snapshots = SnapshotSchedule::default();
+        snapshots.set_interval(10, 0);
+        snapshots.restore(100, 4_000);
+        snapshots.record_applied_bytes(999);
+        assert!(!snapshots.start(200));
+        snapshots.record_applied_bytes(1);
+        assert!(snapshots.start(200));
+    }
+}

@@ -1,0 +1,154 @@
+//! The second mark, beside the node's settings: which log the node had, and how far that was acknowledged.
+//!
+//! The mark in the log's own directory (`mark`) is lost with it, or goes back with it to the day of an old copy. This one stays, so
+//! the node notices at its next start. Written in the same moment and left to the kernel to flush likewise; so it is never ahead of the
+//! log, and after a loss of power it may be some seconds behind.
+
+use crate::directory::{Directory, RandomAccessFile};
+use crate::error::StorageError;
+use crate::identity::{self, Identity};
+
+const NEW_SUFFIX: &str = ".new";
+const FORMAT: u32 = 1;
+/// In the log's directory, an empty file whose name ends with the number that this log drew: no two logs of a voter have the same one.
+const NUMBER_PREFIX: &str = "number-";
+
+/// What the mark says of the log.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum SecondMarkState {
+    /// There is no mark for this voter: its settings are older than marks, or the folder of the settings was restored.
+    Missing,
+    /// The settings were just made, and there was no log yet.
+    NoLogYet,
+    Log {
+        number: u64,
+        acknowledged: u64,
+    },
+    /// There is one, and it cannot be read.
+    Unreadable(String),
+}
+
+pub(crate) struct SecondMarkFile<D: Directory> {
+    directory: D,
+    name: String,
+    identity: Identity,
+    /// For a log that has no number yet.
+    fresh_number: u64,
+    open_file: Option<(D::File, u64)>,
+}
+
+impl<D: Directory> SecondMarkFile<D> {
+    pub(crate) fn new(directory: D, name: &str, identity: Identity, fresh_number: u64) -> SecondMarkFile<D> {
+        SecondMarkFile { directory, name: name.into(), identity, fresh_number, open_file: None }
+    }
+
+    pub(crate) fn read(&self) -> SecondMarkState {
+        let read = || -> Result<Option<Vec<u8>>, StorageError> {
+            if !self.directory.list()?.contains(&self.name) {
+                return Ok(None);
+            }
+            self.directory.open(&self.name)?.read_all().map(Some)
+        };
+        match read() {
+            Ok(None) => SecondMarkState::Missing,
+            Ok(Some(contents)) => self.parse(&contents),
+            Err(error) => SecondMarkState::Unreadable(error.to_string().trim_end_matches('.').to_owned()),
+        }
+    }
+
+    fn parse(&self, contents: &[u8]) -> SecondMarkState {
+        let parsed = std::str::from_utf8(contents).ok().and_then(|text| {
+            let body = identity::without_checksum(text)?;
+            let mut lines = body.lines().rev();
+            let acknowledged = lines.next()?.strip_prefix("acknowledged ")?.parse().ok()?;
+            let number = u64::from_str_radix(lines.next()?.strip_prefix("log ")?, 16).ok()?;
+            Some((number, acknowledged))
+        });
+        match parsed {
+            None => {
+                SecondMarkState::Unreadable(format!("{} does not read as a mark", self.directory.path_of(&self.name)))
+            }
+            // Of the node that this machine was before: its settings were replaced.
+            Some((number, acknowledged)) if self.text(number, acknowledged).as_bytes() != contents => {
+                SecondMarkState::Missing
+            }
+            Some((0, _)) => SecondMarkState::NoLogYet,
+            Some((number, acknowledged)) => SecondMarkState::Log { number, acknowledged },
+        }
+    }
+
+    /// Always of the same length, and within one sector.
+    fn text(&self, number: u64, acknowledged: u64) -> String {
+        let owner = self.identity.owner_lines();
+        identity::with_checksum(format!(
+            "quorate mark\nformat {FORMAT}\n{owner}log {number:016x}\nacknowledged {acknowledged:020}\n"
+        ))
+    }
+
+    /// Says, on disk, that there is no log yet.
+    pub(crate) fn init(&self) -> Result<(), StorageError> {
+        self.replace(0, 0).map(drop)
+    }
+
+    /// Says, on disk, that this log was acknowledged so far. Gives the log a number if it has none.
+    pub(crate) fn start(&mut self, log: &D, acknowledged: u64) -> Result<(), StorageError> {
+        let number = match find_log_number(&log.list()?) {
+            Some(number) => number,
+            None => {
+                log.create(&format!("{NUMBER_PREFIX}{:016x}", self.fresh_number))?;
+                log.sync()?;
+                self.fresh_number
+            }
+        };
+        self.open_file = Some((self.replace(number, acknowledged)?, number));
+        Ok(())
+    }
+
+    fn replace(&self, number: u64, acknowledged: u64) -> Result<D::File, StorageError> {
+        let temporary_name = format!("{}{NEW_SUFFIX}", self.name);
+        let file = self.directory.create(&temporary_name)?;
+        file.write_at(self.text(number, acknowledged).as_bytes(), 0)?;
+        file.sync()?;
+        self.directory.rename(&temporary_name, &self.name)?;
+        self.directory.sync()?;
+        Ok(file)
+    }
+
+    pub(crate) fn write(&self, acknowledged: u64) -> Result<(), StorageError> {
+        match &self.open_file {
+            Some((file, number)) => file.write_at(self.text(*number, acknowledged).as_bytes(), 0),
+            None => Ok(()),
+        }
+    }
+}
+
+pub(crate) fn find_log_number(names: &[String]) -> Option<u64> {
+    names.iter().find_map(|name| u64::from_str_radix(name.strip_prefix(NUMBER_PREFIX)?, 16).ok())
+}
+
+impl SecondMarkState {
+    /// There is no log: may one be begun?
+    pub(crate) fn check_new(&self, path: &str) -> Result<(), StorageError> {
+        match self {
+            SecondMarkState::Missing | SecondMarkState::NoLogYet => Ok(()),
+            SecondMarkState::Log { .. } => Err(StorageError::lost(path, "the log is gone")),
+            SecondMarkState::Unreadable(reason) => {
+                Err(StorageError::lost(path, format!("the log is gone, if there was one ({reason})")))
+            }
+        }
+    }
+
+    /// Is this log, which goes on with record `next`, the one that the node had?
+    pub(crate) fn check(&self, path: &str, number: Option<u64>, next: u64) -> Result<(), StorageError> {
+        let SecondMarkState::Log { number: expected, acknowledged } = self else { return Ok(()) };
+        if number != Some(*expected) {
+            return Err(StorageError::lost(path, "it is another log than the node had"));
+        }
+        if *acknowledged >= next {
+            let last = next - 1;
+            let what = format!("it is an older copy, which ends with record {last} of {acknowledged}");
+            return Err(StorageError::lost(path, what));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,176 @@
+//! The guard before the client API: which call needs which right, asked before the call is made, and again for each piece of an answer
+//! that goes on.
+
+use super::{Access, Principal};
+use bytes::Bytes;
+use http::{Extensions, Request, Response};
+use http_body::{Frame, SizeHint};
+use model::Refusal;
+use model::security::access::Rights;
+use proto::answer::refusal_to_status;
+use std::pin::Pin;
+use std::task::{Context, Poll};
+use tls::TlsPeerInfo;
+use tonic::Status;
+use tonic::body::Body;
+use tower::{Layer, Service};
+
+/// Calls of `quorate.client.v1.FakeCluster` that change nothing. Everything else needs the right to change, also what is added and forgotten here.
+/// A backup has every secret of the database in it, data that is decrypted is one, and an application may print one.
+const READ_ONLY_RPCS: &[&str] = &[
+    "Query",
+    "QueryInPieces",
+    "Watch",
+    "WatchBatches",
+    "WatchEvents",
+    "Status",
+    "Validate",
+    "Disks",
+    "Volumes",
+    "OpenPage",
+];
+/// It needs the right to change and changes nothing, and has to work while the cluster has no quorum.
+const RESOURCE_LOG_PATH: &str = "/quorate.client.v1.Cluster/ResourceLog";
+const RPC_PATH_PREFIX: &str = "/quorate.client.v1.Cluster/";
+
+fn required_rights(path: &str) -> Rights {
+    let call = path.strip_prefix(RPC_PATH_PREFIX);
+    if call.is_some_and(|call| READ_ONLY_RPCS.contains(&call)) { Rights::READ } else { Rights::CHANGE }
+}
+
+/// Puts the guard before a service.
+#[derive(Clone)]
+pub struct AuthorizeLayer(pub Access);
+
+impl<S> Layer<S> for AuthorizeLayer {
+    type Service = Authorize<S>;
+
+    fn layer(&self, inner: S) -> Authorize<S> {
+        Authorize { access: self.0.clone(), inner }
+    }
+}
+
+#[derive(Clone)]
+pub struct Authorize<S> {
+    access: Access,
+    inner: S,
+}
+
+/// For the handlers of calls: what the caller may do.
+#[derive(Clone, Copy)]
+pub struct GrantedRights(pub Rights);
+
+type ResponseFuture<E> = Pin<Box<dyn Future<Output = Result<Response<Body>, E>> + Send>>;
+
+impl<S, B> Service<Request<B>> for Authorize<S>
+where
+    S: Service<Request<B>, Response = Response<Body>> + Clone + Send + 'static,
+    B: Send + 'static,
+    S::Future: Send + 'static,
+    S::Error: Send + 'static,
+{
+    type Response = Response<Body>;
+    type Error = S::Error;
+    type Future = ResponseFuture<S::Error>;
+
+    fn poll_ready(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), S::Error>> {
+        self.inner.poll_ready(cx)
+    }
+
+    fn call(&mut self, mut request: Request<B>) -> ResponseFuture<S::Error> {
+        let principal = principal_of(request.extensions());
+        let required = required_rights(request.uri().path());
+        let rights = match self.access.check(&principal, required) {
+            Ok(rights) => rights,
+            Err(refusal) => {
+                return Box::pin(std::future::ready(Ok(refuse(request.uri().path(), &principal, &refusal))));
+            }
+        };
+        request.extensions_mut().insert(GrantedRights(rights));
+        if matches!(principal, Principal::Administrator { .. }) {
+            return Box::pin(self.inner.call(request));
+        }
+        // The one that is ready goes along.
+        let (access, clone) = (self.access.clone(), self.inner.clone());
+        let mut inner = std::mem::replace(&mut self.inner, clone);
+        Box::pin(async move {
+            let path = request.uri().path().to_owned();
+            if required == Rights::CHANGE
+                && path != RESOURCE_LOG_PATH
+                && let Err(refusal) = access.check_linearizable(&principal, required).await
+            {
+                return Ok(refuse(&path, &principal, &refusal));
+            }
+            let response = inner.call(request).await?;
+            Ok(response.map(|body| Body::new(AuthorizedBody { body, access, principal, required })))
+        })
+    }
+}
+
+fn refuse(call: &str, principal: &Principal, refusal: &Refusal) -> Response<Body> {
+    tracing::info!(call, "{principal} was refused: {}", refusal.message);
+    refusal_to_status(refusal).into_http()
+}
+
+/// As the connection tells.
+pub fn principal_of(extensions: &Extensions) -> Principal {
+    let remote = || extensions.get::<TlsPeerInfo>().copied().map(Principal::from_peer);
+    extensions.get::<Principal>().cloned().or_else(remote).unwrap_or(Principal::Network)
+}
+
+/// An answer that ends when its reader loses the right to it.
+struct AuthorizedBody {
+    body: Body,
+    access: Access,
+    principal: Principal,
+    required: Rights,
+}
+
+impl http_body::Body for AuthorizedBody {
+    type Data = Bytes;
+    type Error = Status;
+
+    fn poll_frame(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Result<Frame<Bytes>, Status>>> {
+        let next = Pin::new(&mut self.body).poll_frame(cx);
+        match next {
+            Poll::Ready(Some(Ok(frame))) if frame.is_data() => {
+                let allowed = self.access.check(&self.principal, self.required);
+                Poll::Ready(Some(allowed.map(|_| frame).map_err(|refusal| refusal_to_status(&refusal))))
+            }
+            next => next,
+        }
+    }
+
+    fn is_end_stream(&self) -> bool {
+        self.body.is_end_stream()
+    }
+
+    fn size_hint(&self) -> SizeHint {
+        self.body.size_hint()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unlisted_rpcs_require_the_change_right() {
+        let client = include_str!("../../../../proto/proto/client.proto");
+        let calls: Vec<&str> =
+            client.lines().filter_map(|line| line.trim().strip_prefix("rpc ")?.split('(').next()).collect();
+        assert!(calls.len() > READ_ONLY_RPCS.len());
+        for reading in READ_ONLY_RPCS {
+            assert!(calls.contains(reading), "{reading} is no call");
+        }
+        let of = |call: &str| required_rights(&format!("{RPC_PATH_PREFIX}{call}"));
+        let changing: Vec<&str> = calls.into_iter().filter(|call| of(call) == Rights::CHANGE).collect();
+        let known = "Execute Encrypt Decrypt RotateKey Backup ResourceLog ControlResource TransferLeader HandOver TryNameServer \
+                     ChangeMembership";
+        assert_eq!(changing.join(" "), known);
+        assert_eq!(of("Query"), Rights::READ);
+        for path in ["", "/", "/quorate.join.v1.Setup/CreateCluster", "/other/Query", "Query"] {
+            assert_eq!(required_rights(path), Rights::CHANGE, "{path}");
+        }
+    }
+}

@@ -1,0 +1,41 @@
+//! The mode of the service's socket: only its own user can connect until the access list lets others in, so that they cannot even take up its
+//! connections.
+
+use crate::runtime::published_state::StateReader;
+use std::fs::Permissions;
+use std::io::Result;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+pub const MODE_OWNER_ONLY: u32 = 0o600;
+const MODE_EVERYONE: u32 = 0o666;
+
+pub fn set_mode(socket: &Path, mode: u32) -> Result<()> {
+    std::fs::set_permissions(socket, Permissions::from_mode(mode))
+}
+
+/// Keeps the mode as the list wants it, as long as the service runs. The service identifies each caller that connects.
+pub async fn sync_socket_mode(socket: PathBuf, mut latest: StateReader) {
+    let mut mode = None;
+    loop {
+        let published = latest.get();
+        let list = published.state.config().cluster.access.as_deref();
+        let desired = if list.is_some_and(|list| list.allows_anything()) { MODE_EVERYONE } else { MODE_OWNER_ONLY };
+        if mode != Some(desired) {
+            match set_mode(&socket, desired) {
+                Ok(()) if mode.is_some() || desired == MODE_EVERYONE => {
+                    let audience =
+                        if desired == MODE_EVERYONE { "those in the access list" } else { "its own user alone" };
+                    tracing::info!("the socket {} is for {audience}", socket.display());
+                }
+                Ok(()) => {}
+                Err(error) => tracing::error!("the mode of {} cannot be set: {error}", socket.display()),
+            }
+            mode = Some(desired);
+        }
+        drop(published);
+        if !latest.changed().await {
+            return;
+        }
+    }
+}

@@ -1,0 +1,144 @@
+//! How far an alert is, in the cluster database: the next leader goes on there.
+
+use crate::api::{ClientApi, Router};
+use crate::peers::new_request_id;
+use api::alert::{
+    ALERTS, Alert, DELIVERIES, DELIVERY_LOG_MAX, Delivery, FAULT_PROVIDER, LOG, SENDER, TEST, TOLD, deliveries_path,
+    fault_id, path,
+};
+use cluster_state::State;
+use cluster_state::command::{BatchStep, ClusterCommand, Command, RegistryCommand};
+use model::health::HealthFault;
+use model::{Refusal, Value, WallTime, fold};
+
+/// All that can be read. What is wrong with another one is said once for each change of it.
+pub fn configured_alerts(state: &State, logged_errors: &mut String) -> Vec<Alert> {
+    let mut errors = String::new();
+    let mut alerts = Vec::new();
+    for key in state.hive().key(ALERTS).iter().flat_map(|key| key.subkeys()) {
+        match Alert::read(key.name(), |name| key.value(name).cloned()) {
+            Ok(alert) => alerts.push(alert),
+            Err(why) => errors.push_str(&format!("; {}: {why}", key.name())),
+        }
+    }
+    if errors != *logged_errors {
+        if !errors.is_empty() {
+            tracing::warn!("there are alerts in the database that cannot be read{errors}");
+        }
+        *logged_errors = errors;
+    }
+    alerts
+}
+
+/// What was told so far.
+pub struct Progress {
+    pub last_delivered: Option<u64>,
+    pub test: Option<Value>,
+    deliveries: Vec<Delivery>,
+}
+
+impl Progress {
+    pub fn load(state: &State, name: &str) -> Progress {
+        let value = |value_name: &str| state.hive().value(&deliveries_path(name), value_name);
+        Progress {
+            last_delivered: if let Some(Value::Qword(sequence)) = value(TOLD) { Some(*sequence) } else { None },
+            test: value(TEST).cloned(),
+            deliveries: log_lines(state, name).iter().filter_map(|line| Delivery::from_line(line)).collect(),
+        }
+    }
+
+    /// When events were told. Tests do not count.
+    pub fn recent(&self) -> Vec<WallTime> {
+        let of_events = self.deliveries.iter().filter(|delivery| delivery.event > 0 && delivery.failure.is_empty());
+        of_events.map(|delivery| delivery.wall).collect()
+    }
+}
+
+fn log_lines(state: &State, name: &str) -> Vec<String> {
+    match state.hive().value(&deliveries_path(name), LOG) {
+        Some(Value::MultiSz(lines)) => lines.clone(),
+        _ => Vec::new(),
+    }
+}
+
+/// One for each: a change of the database costs every node something.
+pub async fn record_delivery(router: &Router, name: &str, delivery: &Delivery) -> Result<(), Refusal> {
+    let published = router.latest.get();
+    let mut lines = log_lines(&published.state, name);
+    lines.push(delivery.to_line());
+    lines.drain(..lines.len().saturating_sub(DELIVERY_LOG_MAX));
+    let progress = match delivery.event {
+        0 => BatchStep::DeleteValue { name: TEST.into() },
+        event => BatchStep::SetValue { name: TOLD.into(), value: Value::Qword(event) },
+    };
+    let steps = vec![
+        // One that was deleted meanwhile leaves nothing.
+        BatchStep::KeyExists { path: path(name) },
+        BatchStep::CreateKey { path: deliveries_path(name) },
+        BatchStep::SetValue { name: LOG.into(), value: Value::MultiSz(lines) },
+        progress,
+    ];
+    batch(router, steps).await?;
+    if delivery.event > 0 {
+        update_health_fault(router, &published.state, name, delivery).await?;
+    }
+    Ok(())
+}
+
+/// A delivery that failed is shown in `quorate status` until one succeeds.
+async fn update_health_fault(router: &Router, state: &State, name: &str, delivery: &Delivery) -> Result<(), Refusal> {
+    let id = fault_id(name);
+    let is_known = state.health_faults().iter().any(|fault| fold::equals(&fault.id, &id));
+    let command = match delivery.failure.as_str() {
+        "" if is_known => ClusterCommand::RemoveHealthFault { id },
+        "" => return Ok(()),
+        failure => {
+            let description = format!("The alert {name} was given up after {} tries: {failure}", delivery.tries);
+            let provider = FAULT_PROVIDER.into();
+            ClusterCommand::AddHealthFault(HealthFault { id, description, provider, ..HealthFault::default() })
+        }
+    };
+    execute(router, Command::Cluster(command)).await
+}
+
+/// One service tells at a time: an earlier leader may have a delivery under way, and gives its turn back after that. If it died it does not, and
+/// then a recipient may be told twice.
+pub async fn acquire_sender_lock(api: &ClientApi, state: &State) -> bool {
+    let (me, current) = (api.incarnation.to_string(), state.hive().value(DELIVERIES, SENDER));
+    let active = |holder: &str| {
+        let active = state.config().nodes.keys().filter_map(|node| state.active_incarnation(*node));
+        active.into_iter().any(|incarnation| incarnation.to_string() == holder)
+    };
+    match current {
+        Some(Value::Sz(holder)) if *holder == me => return true,
+        Some(Value::Sz(holder)) if active(holder) => return false,
+        _ => {}
+    }
+    let name = SENDER.to_owned();
+    let unchanged = match current.cloned() {
+        Some(value) => BatchStep::ValueEquals { name: name.clone(), value },
+        None => BatchStep::ValueNotExists { name: name.clone() },
+    };
+    let set = BatchStep::SetValue { name, value: Value::Sz(me) };
+    batch(&api.router, vec![BatchStep::CreateKey { path: DELIVERIES.into() }, unchanged, set]).await.is_ok()
+}
+
+pub async fn release_sender_lock(api: &ClientApi, state: &State) {
+    let (name, value) = (SENDER.to_owned(), Value::Sz(api.incarnation.to_string()));
+    if state.hive().value(DELIVERIES, SENDER) != Some(&value) {
+        return;
+    }
+    let is_mine = BatchStep::ValueEquals { name: name.clone(), value };
+    let steps = vec![BatchStep::CreateKey { path: DELIVERIES.into() }, is_mine, BatchStep::DeleteValue { name }];
+    if let Err(refusal) = batch(&api.router, steps).await {
+        tracing::debug!(%refusal, "the turn to tell alerts could not be given back; it is tried again");
+    }
+}
+
+async fn batch(router: &Router, steps: Vec<BatchStep>) -> Result<(), Refusal> {
+    execute(router, Command::Registry(RegistryCommand::Batch { root: String::new(), steps })).await
+}
+
+async fn execute(router: &Router, command: Command) -> Result<(), Refusal> {
+    router.execute(new_request_id().into(), command.into()).await.map(drop)
+}

@@ -1,0 +1,91 @@
+//! The loss of the majority is no event, because it cannot be recorded. The nodes that are left report it: of all that hear each other, the one
+//! with the lowest number.
+
+use super::deliver::deliver;
+use super::message::Message;
+use super::progress::configured_alerts;
+use crate::api::{ClientApi, node_name};
+use crate::runtime::published_state::PublishedState;
+use crate::system::clock::boot_time;
+use api::alert::{Alert, Choice, Topic};
+use cluster_state::outcome::Level;
+use model::{BootTime, NodeId, Version};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::{MissedTickBehavior, interval, sleep};
+
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// An election takes less, and so does a restart of a few services.
+const LOST_AFTER_MS: u64 = 15_000;
+/// A node that says nothing for so long is not heard.
+const UNREACHABLE_AFTER_MS: u64 = 2_000;
+/// Between two tries.
+const RETRY_DELAYS: [Duration; 3] = [Duration::from_secs(10), Duration::from_secs(60), Duration::from_secs(300)];
+
+/// As long as the service runs.
+pub async fn watch(api: ClientApi) {
+    let mut ticks = interval(POLL_INTERVAL);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let (mut since, mut reported) = (None, false);
+    loop {
+        ticks.tick().await;
+        let (published, now) = (api.router.latest.get(), boot_time());
+        if published.state.version() < Version::SECOND || published.status.leader.is_some() {
+            if reported {
+                let text = format!("{} reaches a majority of the votes again", api.settings.node_name);
+                notify_all(&api, &published, Level::Information, &text);
+            }
+            (since, reported) = (None, false);
+            continue;
+        }
+        let since: BootTime = *since.get_or_insert(now);
+        let reachable = reachable_nodes(&api, &published, now);
+        if !reported && now >= since.plus_ms(LOST_AFTER_MS) && reachable.iter().all(|node| *node > api.me()) {
+            reported = true;
+            notify_all(&api, &published, Level::Error, &describe_loss(&api, &published, &reachable));
+        }
+    }
+}
+
+fn reachable_nodes(api: &ClientApi, published: &PublishedState, now: BootTime) -> Vec<NodeId> {
+    let others = published.state.config().nodes.keys().copied().filter(|node| *node != api.me());
+    let is_reachable = |node: &NodeId| {
+        api.contacts.last_seen(*node).is_some_and(|last_seen| last_seen.plus_ms(UNREACHABLE_AFTER_MS) > now)
+    };
+    others.filter(is_reachable).collect()
+}
+
+fn describe_loss(api: &ClientApi, published: &PublishedState, reachable: &[NodeId]) -> String {
+    let names: Vec<String> = reachable.iter().map(|node| node_name(&published.state, *node)).collect();
+    let peers = if names.is_empty() { "no other node".to_owned() } else { names.join(", ") };
+    format!(
+        "{} reaches no majority of the votes: it hears {peers}. Nothing runs or changes on this side until the others are back",
+        api.settings.node_name
+    )
+}
+
+fn notify_all(api: &ClientApi, published: &Arc<PublishedState>, level: Level, text: &str) {
+    for alert in configured_alerts(&published.state, &mut String::new()).into_iter().filter(covers_quorum) {
+        let message = Message::new(published, &api.settings.node_name, &alert.name, level, text);
+        tokio::spawn(deliver_with_retries(api.clone(), published.clone(), alert, message));
+    }
+}
+
+/// An alert for errors also reports that the loss is over.
+fn covers_quorum(alert: &Alert) -> bool {
+    let choices = [Choice::All, Choice::Warnings, Choice::Errors, Choice::Topic(Topic::Quorum)];
+    alert.enabled && alert.about.is_empty() && alert.on.iter().any(|choice| choices.contains(choice))
+}
+
+async fn deliver_with_retries(api: ClientApi, published: Arc<PublishedState>, alert: Alert, message: Message) {
+    for delay in RETRY_DELAYS.into_iter().map(Some).chain([None]) {
+        match (deliver(&api, &published.state, &alert.way, &message).await, delay) {
+            (Ok(()), _) => return tracing::info!(alert = alert.name, "the alert was delivered: {}", message.text),
+            (Err(why), Some(delay)) => {
+                tracing::warn!(alert = alert.name, "the alert could not be delivered: {why}; it is tried again");
+                sleep(delay).await;
+            }
+            (Err(why), None) => tracing::warn!(alert = alert.name, "the alert could not be delivered: {why}"),
+        }
+    }
+}

@@ -1,0 +1,192 @@
+//! Answers that are lists, in pieces that are all of one published state.
+
+use super::super::{ClientApi, Streaming};
+use crate::runtime::published_state::PublishedState;
+use model::Refusal;
+use prost::Message;
+use proto::client as wire;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::mpsc;
+use tokio::task::spawn_blocking;
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::Status;
+use wire::query_reply::Result as Found;
+use wire::query_request::Query;
+
+/// A piece is as long as that, or by one view longer: much less than a message may be, and enough that pieces cost little.
+const CHUNK_BYTES: usize = 64 * 1024;
+/// Pieces that are made before the reader wants them.
+const CHUNKS_BUFFERED: usize = 4;
+/// A reader that takes no piece for so long has gone: a state is not kept for it.
+const READER_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// What is left of an answer.
+pub struct ChunkedList(Box<dyn ChunkSource>);
+
+trait ChunkSource: Send {
+    /// The next piece of about so many bytes, and whether there is more.
+    fn next(&mut self, published: &PublishedState, bytes: usize) -> (Found, bool);
+}
+
+/// One object after the other becomes a view of it.
+struct LazyViews<I, See, Wrap> {
+    remaining: std::vec::IntoIter<I>,
+    to_view: See,
+    wrap: Wrap,
+}
+
+impl<I, V, See, Wrap> ChunkSource for LazyViews<I, See, Wrap>
+where
+    I: Send,
+    V: Message,
+    See: FnMut(&PublishedState, I) -> Option<V> + Send,
+    Wrap: Fn(Vec<V>) -> Found + Send,
+{
+    fn next(&mut self, published: &PublishedState, bytes: usize) -> (Found, bool) {
+        let (mut views, mut length) = (Vec::new(), 0);
+        while length < bytes {
+            let Some(next) = self.remaining.next() else { break };
+            if let Some(view) = (self.to_view)(published, next) {
+                length += view.encoded_len();
+                views.push(view);
+            }
+        }
+        ((self.wrap)(views), self.remaining.len() > 0)
+    }
+}
+
+/// What has no parts.
+struct SingleChunk(Option<Found>);
+
+impl ChunkSource for SingleChunk {
+    fn next(&mut self, _: &PublishedState, _: usize) -> (Found, bool) {
+        (self.0.take().unwrap_or_else(|| Found::Refusal((&super::unsupported_query()).into())), false)
+    }
+}
+
+impl From<Found> for ChunkedList {
+    fn from(found: Found) -> ChunkedList {
+        ChunkedList(Box::new(SingleChunk(Some(found))))
+    }
+}
+
+impl ChunkedList {
+    /// `see` makes the view of one object, which is there in the state that is asked; `wrap` makes an answer of some of them.
+    pub fn new<I: Send + 'static, V: Message + 'static>(
+        objects: Vec<I>,
+        to_view: impl FnMut(&PublishedState, I) -> Option<V> + Send + 'static,
+        wrap: impl Fn(Vec<V>) -> Found + Send + 'static,
+    ) -> ChunkedList {
+        ChunkedList(Box::new(LazyViews { remaining: objects.into_iter(), to_view, wrap }))
+    }
+
+    /// Of views that are there already.
+    pub fn from_views<V: Message + 'static>(
+        views: Vec<V>,
+        wrap: impl Fn(Vec<V>) -> Found + Send + 'static,
+    ) -> ChunkedList {
+        ChunkedList::new(views, |_, view| Some(view), wrap)
+    }
+
+    pub fn into_result(mut self, published: &PublishedState) -> Found {
+        self.0.next(published, usize::MAX).0
+    }
+
+    fn next_reply(&mut self, published: &PublishedState) -> wire::QueryReply {
+        let (found, more) = self.0.next(published, CHUNK_BYTES);
+        wire::QueryReply { result: Some(found), applied_index: published.state.index(), more }
+    }
+}
+
+/// Each piece is made beside the threads that carry connections, which other nodes wait for too, and none of them while the reader
+/// is slow.
+pub fn stream(api: ClientApi, published: Arc<PublishedState>, query: Option<Query>) -> Streaming<wire::QueryReply> {
+    let (sender, receiver) = mpsc::channel(CHUNKS_BUFFERED);
+    tokio::spawn(async move {
+        if let Err(status) = send(api, published, query, &sender).await {
+            drop(sender.send_timeout(Err(status), READER_TIMEOUT).await);
+        }
+    });
+    Box::pin(ReceiverStream::new(receiver))
+}
+
+async fn send(
+    api: ClientApi,
+    published: Arc<PublishedState>,
+    query: Option<Query>,
+    sender: &mpsc::Sender<Result<wire::QueryReply, Status>>,
+) -> Result<(), Status> {
+    let snapshot = Arc::clone(&published);
+    let mut list = run_blocking(move || {
+        super::start(&snapshot, query, &api.local_info()).unwrap_or_else(|refusal| refused(&refusal))
+    })
+    .await?;
+    loop {
+        let snapshot = Arc::clone(&published);
+        let reply;
+        (list, reply) = run_blocking(move || {
+            let reply = list.next_reply(&snapshot);
+            (list, reply)
+        })
+        .await?;
+        let more = reply.more;
+        let sent = sender.send_timeout(Ok(reply), READER_TIMEOUT).await;
+        if sent.is_err() || !more {
+            // The reader has gone, has stopped, or has it all.
+            return Ok(());
+        }
+    }
+}
+
+async fn run_blocking<T: Send + 'static>(build: impl FnOnce() -> T + Send + 'static) -> Result<T, Status> {
+    spawn_blocking(build).await.map_err(|error| Status::internal(format!("the answer cannot be made: {error}")))
+}
+
+fn refused(refusal: &Refusal) -> ChunkedList {
+    Found::Refusal(refusal.into()).into()
+}
+
+/// A refusal alone.
+pub fn refusal(refusal: &Refusal) -> Streaming<wire::QueryReply> {
+    let reply = wire::QueryReply { result: Some(Found::Refusal(refusal.into())), ..wire::QueryReply::default() };
+    Box::pin(tokio_stream::once(Ok(reply)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn chunks_have_the_target_size_and_add_up_to_the_list() {
+        let published =
+            PublishedState { state: cluster_state::State::empty(), status: Default::default(), handing_over: false };
+        let new_list = || {
+            let to_view = |_: &PublishedState, number: u32| {
+                (number != 7).then(|| wire::NodeView { id: number, name: "n".repeat(100), ..Default::default() })
+            };
+            ChunkedList::new((0..100).collect(), to_view, |nodes| Found::Nodes(wire::NodeViews { nodes }))
+        };
+        let ids = |found: Found| match found {
+            Found::Nodes(views) => views.nodes.iter().map(|view| view.id).collect::<Vec<_>>(),
+            other => panic!("{other:?}"),
+        };
+        let all: Vec<u32> = (0..100).filter(|number| *number != 7).collect();
+        assert_eq!(ids(new_list().into_result(&published)), all);
+        let (mut list, mut seen, mut more) = (new_list(), Vec::new(), true);
+        while more {
+            let chunk;
+            (chunk, more) = list.0.next(&published, 1_000);
+            let chunk = ids(chunk);
+            assert!(!more || chunk.len() == 10, "{chunk:?}");
+            seen.extend(chunk);
+        }
+        assert_eq!(seen, all);
+        assert!(
+            !ChunkedList::from_views(Vec::<wire::NodeView>::new(), |nodes| Found::Nodes(wire::NodeViews { nodes }))
+                .0
+                .next(&published, 1)
+                .1
+        );
+    }
+}

@@ -1,0 +1,130 @@
+//! Queries whose answers are lists that grow with the cluster, and the answers that hold views of such objects.
+
+use super::chunks::ChunkedList;
+use crate::api::views;
+use crate::api::views::placement;
+use crate::runtime::published_state::PublishedState;
+use cluster_state::State;
+use model::hive::{Key, join};
+use model::{GroupId, ResourceId, fold};
+use proto::client as wire;
+use proto::history::change_to_wire;
+use wire::query_reply::Result as Found;
+
+pub fn nodes(nodes: Vec<wire::NodeView>) -> ChunkedList {
+    ChunkedList::from_views(nodes, wrap_nodes)
+}
+
+/// In the order of names, as people look for them.
+pub fn groups(state: &State) -> ChunkedList {
+    let causes = state.group_causes(None);
+    let ids = state.groups_by_name().map(|group| group.id).collect();
+    let to_view = move |published: &PublishedState, id| {
+        let group = published.state.config().groups.get(&id)?;
+        Some(views::group(&published.state, group, &causes))
+    };
+    ChunkedList::new(ids, to_view, wrap_groups)
+}
+
+pub fn resources(ids: Vec<ResourceId>) -> ChunkedList {
+    let to_view = |published: &PublishedState, id: ResourceId| {
+        let resource = published.state.config().resources.get(&id)?;
+        Some(views::resource(&published.state, resource))
+    };
+    ChunkedList::new(ids, to_view, wrap_resources)
+}
+
+pub fn resources_of(state: &State, group: GroupId) -> ChunkedList {
+    let group = state.config().groups.get(&group);
+    resources(group.map(|group| state.resources_of_by_name(group)).unwrap_or_default())
+}
+
+pub fn group_sets(state: &State) -> ChunkedList {
+    let to_view = |published: &PublishedState, id| {
+        let set = published.state.config().group_sets.get(&id)?;
+        Some(views::group_set(&published.state, set))
+    };
+    ChunkedList::new(state.group_sets_by_name().collect(), to_view, wrap_group_sets)
+}
+
+pub fn resource_types(state: &State) -> ChunkedList {
+    let kinds = state.config().types.values().cloned().collect();
+    let to_view =
+        |published: &PublishedState, kind: std::sync::Arc<_>| Some(views::resource_type(&published.state, &kind));
+    ChunkedList::new(kinds, to_view, wrap_resource_types)
+}
+
+pub fn affinity_rules(state: &State) -> ChunkedList {
+    let rules = state.config().affinity_rules.values().cloned().collect();
+    let to_view =
+        |published: &PublishedState, rule: std::sync::Arc<_>| Some(placement::affinity_rule(&published.state, &rule));
+    ChunkedList::new(rules, to_view, wrap_affinity_rules)
+}
+
+/// Each key before those below it. `only` says which of those directly below the first; none for all.
+pub fn key_tree(top: &Key, path: String, depth: u32, only: &[String]) -> ChunkedList {
+    let mut paths = vec![path.clone()];
+    if only.is_empty() {
+        add_paths_below(top, depth, &mut paths);
+    }
+    for subkey in top.subkeys().filter(|key| depth > 0 && only.iter().any(|name| fold::equals(name, key.name()))) {
+        paths.push(join(&path, subkey.name()));
+        add_paths_below(subkey, depth - 1, &mut paths);
+    }
+    let to_view = |published: &PublishedState, path: String| {
+        let key = published.state.hive().key(&path)?;
+        Some(wire::KeyView {
+            keys: key.subkeys().map(|subkey| subkey.name().to_owned()).collect(),
+            values: key.values().map(|(name, value)| super::value_view(name, value)).collect(),
+            last_write: views::rfc3339(key.last_write()),
+            path,
+            ..wire::KeyView::default()
+        })
+    };
+    ChunkedList::new(paths, to_view, |keys| Found::KeyTree(wire::KeyViews { keys }))
+}
+
+/// Below the key whose path is the last one so far.
+fn add_paths_below(key: &Key, depth: u32, paths: &mut Vec<String>) {
+    let Some(depth) = depth.checked_sub(1) else { return };
+    let parent = paths.last().cloned().unwrap_or_default();
+    for subkey in key.subkeys() {
+        paths.push(join(&parent, subkey.name()));
+        add_paths_below(subkey, depth, paths);
+    }
+}
+
+/// Changes of the configuration after this number, the newest so many; 0 for all.
+pub fn changes(state: &State, after: u64, limit: u32) -> ChunkedList {
+    let later = state.history().changes().iter().filter(|change| change.number > after);
+    let changes: Vec<_> = later.cloned().collect();
+    let surplus = if limit == 0 { 0 } else { changes.len().saturating_sub(limit as usize) };
+    let to_view = |_: &PublishedState, change: std::sync::Arc<_>| Some(change_to_wire(&change));
+    ChunkedList::new(changes.into_iter().skip(surplus).collect(), to_view, |changes| {
+        Found::Changes(wire::ChangeViews { changes })
+    })
+}
+
+pub fn wrap_nodes(nodes: Vec<wire::NodeView>) -> Found {
+    Found::Nodes(wire::NodeViews { nodes })
+}
+
+pub fn wrap_groups(groups: Vec<wire::GroupView>) -> Found {
+    Found::Groups(wire::GroupViews { groups })
+}
+
+pub fn wrap_resources(resources: Vec<wire::ResourceView>) -> Found {
+    Found::Resources(wire::ResourceViews { resources })
+}
+
+pub fn wrap_group_sets(group_sets: Vec<wire::GroupSetView>) -> Found {
+    Found::GroupSets(wire::GroupSetViews { group_sets })
+}
+
+pub fn wrap_resource_types(resource_types: Vec<wire::ResourceTypeView>) -> Found {
+    Found::ResourceTypes(wire::ResourceTypeViews { resource_types })
+}
+
+pub fn wrap_affinity_rules(affinity_rules: Vec<wire::AffinityRuleView>) -> Found {
+    Found::AffinityRules(wire::AffinityRuleViews { affinity_rules })
+}

@@ -1,0 +1,325 @@
+//! One query against one published state.
+
+pub(crate) mod chunks;
+pub(crate) mod items;
+pub(crate) mod lists;
+pub(crate) mod states;
+
+use super::agent_parameters::add_parameters;
+use super::views::{self, LocalInfo};
+use super::views::{explanation, network, placement};
+use crate::runtime::published_state::PublishedState;
+use chunks::ChunkedList;
+use cluster_state::State;
+use cluster_state::command::PropertyScope;
+use cluster_state::view::properties::PropertyView;
+use model::ObjectKind;
+use model::Value;
+use model::hive::Key;
+use model::property::{Access, Property, Syntax, default_value};
+use model::{NodeId, Refusal, VoterId, Win32Code, shell_word};
+use proto::client as wire;
+use proto::command::{scope_from_wire, value_to_wire};
+use std::collections::BTreeSet;
+use wire::query_reply::Result as Found;
+use wire::query_request::Query;
+
+/// Most events given at once.
+const EVENTS_DEFAULT_LIMIT: usize = 10_000;
+/// Most reads of one batch.
+const BATCH_READS_MAX: usize = 10_000;
+
+pub fn evaluate(published: &PublishedState, query: Option<Query>, local: &LocalInfo<'_>) -> wire::QueryReply {
+    let found = start(published, query, local).map(|list| list.into_result(published));
+    let result = found.unwrap_or_else(|refusal| Found::Refusal((&refusal).into()));
+    wire::QueryReply { result: Some(result), applied_index: published.state.index(), more: false }
+}
+
+/// The answer, of which the parts of a list are still to be made, from this same published state.
+pub fn start(published: &PublishedState, query: Option<Query>, local: &LocalInfo<'_>) -> Result<ChunkedList, Refusal> {
+    let state = &published.state;
+    Ok(match query.ok_or_else(unsupported_query)? {
+        Query::Nodes(_) => {
+            let ids = state.config().nodes.keys();
+            lists::nodes(ids.map(|id| views::node(published, *id, local)).collect())
+        }
+        Query::Groups(_) => lists::groups(state),
+        Query::Resources(_) => lists::resources(state.resources_by_name().collect()),
+        Query::ResourcesOf(named) => lists::resources_of(state, state.resolve_group(&named.name)?),
+        Query::ResourcesBeside(named) => {
+            let resource = state.resolve_resource(&named.name)?;
+            let group = state.config().resources.get(&resource).map(|resource| resource.group);
+            group.map_or_else(|| lists::resources(Vec::new()), |group| lists::resources_of(state, group))
+        }
+        Query::GroupSets(_) => lists::group_sets(state),
+        Query::ResourceTypes(_) => lists::resource_types(state),
+        Query::AffinityRules(_) => lists::affinity_rules(state),
+        Query::Items(request) => items::list(state, &request)?,
+        Query::KeyTree(request) => {
+            let top = state.hive().key(&request.path).ok_or_else(|| key_not_found(&request.path))?;
+            lists::key_tree(top, request.path, request.depth, &request.only)
+        }
+        Query::Changes(request) => lists::changes(state, request.after, request.limit),
+        other => evaluate_single(published, other, local)?.into(),
+    })
+}
+
+fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'_>) -> Result<Found, Refusal> {
+    let (state, config) = (&published.state, published.state.config());
+    Ok(match query {
+        Query::State(request) => Found::State(states::view(state, &request)?),
+        Query::Cluster(_) => Found::Cluster(views::cluster(published)),
+        Query::Node(named) => lists::wrap_nodes(vec![views::node(published, state.resolve_node(&named.name)?, local)]),
+        Query::Group(named) => {
+            let id = state.resolve_group(&named.name)?;
+            let causes = state.group_causes(Some(id));
+            lists::wrap_groups(
+                config.groups.get(&id).map(|group| views::group(state, group, &causes)).into_iter().collect(),
+            )
+        }
+        Query::Resource(named) => {
+            let id = state.resolve_resource(&named.name)?;
+            let found = config.resources.get(&id).map(|found| views::resource(state, found));
+            lists::wrap_resources(found.into_iter().collect())
+        }
+        Query::GroupSet(named) => {
+            let id = state.resolve_group_set(&named.name)?;
+            let found = config.group_sets.get(&id).map(|set| views::group_set(state, set));
+            lists::wrap_group_sets(found.into_iter().collect())
+        }
+        Query::ResourceType(named) => {
+            let kind = state.resolve_type(&named.name)?;
+            lists::wrap_resource_types(vec![views::resource_type(state, &kind)])
+        }
+        Query::AffinityRule(named) => {
+            let rule = state.resolve_rule(&named.name)?;
+            lists::wrap_affinity_rules(vec![placement::affinity_rule(state, &rule)])
+        }
+        Query::FaultDomains(_) => fault_domains(placement::fault_domains(state)),
+        Query::FaultDomain(named) => fault_domains(vec![placement::fault_domain(state, &named.name)?]),
+        Query::Networks(_) => networks(network::networks(state)),
+        Query::Network(named) => {
+            let network = state.resolve_network(&named.name)?;
+            networks(vec![network::network_view(state, &config.networks[&network])])
+        }
+        Query::NetworkInterfaces(_) => network_interfaces(network::interfaces(state)),
+        Query::NetworkInterface(named) => {
+            let interface = state.resolve_interface(&named.name)?;
+            network_interfaces(vec![network::interface_view(state, &config.interfaces[&interface])])
+        }
+        Query::Properties(request) => Found::Properties(properties(published, &request)?),
+        Query::Key(request) => Found::Key(key(state, &request.path)?),
+        Query::Value(request) => Found::Value(value(state, &request.path, &request.name)?),
+        Query::Events(request) => Found::Events(events(state, request)?),
+        Query::CanDepend(request) => possible(state.can_depend(&request.resource, &request.provider)?),
+        Query::Check(request) => Found::Accepted(check(state, request)? as i32),
+        Query::VoterLoss(request) => Found::QuorumKept(keeps_quorum(published, &request)?),
+        Query::ReadBatch(request) => Found::ReadBatch(read_batch(state, request)?),
+        Query::Explain(request) => Found::Explanation(explanation::view(state, &request)?),
+        // Lists, which are begun above, and what looks further than this state.
+        Query::Plan(_)
+        | Query::Losses(_)
+        | Query::Nodes(_)
+        | Query::Groups(_)
+        | Query::Resources(_)
+        | Query::ResourcesOf(_)
+        | Query::ResourcesBeside(_)
+        | Query::GroupSets(_)
+        | Query::ResourceTypes(_)
+        | Query::AffinityRules(_)
+        | Query::Items(_)
+        | Query::Changes(_)
+        | Query::KeyTree(_) => return Err(unsupported_query()),
+    })
+}
+
+fn possible((): ()) -> Found {
+    Found::Possible(wire::Everything {})
+}
+
+fn fault_domains(fault_domains: Vec<wire::FaultDomainView>) -> Found {
+    Found::FaultDomains(wire::FaultDomainViews { fault_domains })
+}
+
+fn networks(networks: Vec<wire::NetworkView>) -> Found {
+    Found::Networks(wire::NetworkViews { networks })
+}
+
+fn network_interfaces(network_interfaces: Vec<wire::NetworkInterfaceView>) -> Found {
+    Found::NetworkInterfaces(wire::NetworkInterfaceViews { network_interfaces })
+}
+
+fn properties(published: &PublishedState, request: &wire::PropertiesQuery) -> Result<wire::PropertyViews, Refusal> {
+    let state = &published.state;
+    let scope = scope_from_wire(request.scope).map_err(|_| unsupported_query())?;
+    let kind = proto::answer::object_kind_from_wire(request.kind).map_err(|_| unsupported_query())?;
+    let mut listed = state.properties(kind, &request.name, scope)?;
+    for view in &mut listed {
+        // Which nodes vote is a fact of the log, not of the state.
+        let votes = match (kind, view.name.as_str()) {
+            (ObjectKind::Cluster, "WitnessDynamicWeight") => witness_votes(published),
+            (ObjectKind::Node, "DynamicWeight") => node_votes(published, state.resolve_node(&request.name)?),
+            _ => continue,
+        };
+        view.value = Value::Dword(votes.into());
+    }
+    let mut properties = listed.iter().map(property).collect();
+    if scope == PropertyScope::Private {
+        add_parameters(state, kind, &request.name, &mut properties);
+    }
+    Ok(wire::PropertyViews { properties })
+}
+
+fn witness_votes(published: &PublishedState) -> bool {
+    published.status.voters.voters.iter().any(|voter| voter.witness_place().is_some())
+}
+
+/// Of two nodes only the one with the second vote decides anything.
+fn node_votes(published: &PublishedState, node: NodeId) -> bool {
+    let voters = &published.status.voters;
+    let second = voters.voters.iter().find_map(|voter| voter.second_of());
+    let decides = voters.nodes().count() != 2 || second.is_none_or(|second| second.node == node);
+    decides && voters.nodes().any(|voter| voter.node == node)
+}
+
+fn property(view: &PropertyView) -> wire::PropertyView {
+    let table = view.row;
+    wire::PropertyView {
+        name: view.name.clone(),
+        syntax: view.value.type_name().into(),
+        value: Some(value_to_wire(&view.value)),
+        default_value: table.map(|property| value_to_wire(&default_value(property))),
+        is_default: view.is_default,
+        read_only: view.access == Access::ReadOnly,
+        range: table.map(|property| property.range.to_string()).unwrap_or_default(),
+        meaning: table.map(|property| property.meaning.into()).unwrap_or_default(),
+        unit: table.map(|property| unit(property).into()).unwrap_or_default(),
+    }
+}
+
+/// A FILETIME is stored as a number: its name is how clients know that it is a time.
+fn unit(property: &Property) -> &'static str {
+    if property.syntax == Syntax::FileTime { Syntax::FileTime.name() } else { property.unit }
+}
+
+fn key(state: &State, path: &str) -> Result<wire::KeyView, Refusal> {
+    let key: &Key = state.hive().key(path).ok_or_else(|| key_not_found(path))?;
+    let values = key.values().map(|(name, value)| value_view(name, value));
+    Ok(wire::KeyView {
+        path: path.into(),
+        keys: key.subkeys().map(|subkey| subkey.name().to_string()).collect(),
+        values: values.collect(),
+        last_write: views::rfc3339(key.last_write()),
+        security: key.security().cloned(),
+        effective_security: state.key_security(path),
+    })
+}
+
+fn value(state: &State, path: &str, name: &str) -> Result<wire::ValueView, Refusal> {
+    let key = state.hive().key(path).ok_or_else(|| key_not_found(path))?;
+    let value = key.value(name).ok_or_else(|| {
+        Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, format!("The key '{path}' has no value '{name}'"))
+            .next(format!("quorate db list {}", shell_word(path)))
+    })?;
+    Ok(value_view(name, value))
+}
+
+pub fn value_view(name: &str, value: &model::Value) -> wire::ValueView {
+    wire::ValueView { name: name.into(), value: Some(value_to_wire(value)) }
+}
+
+fn events(state: &State, request: wire::EventsQuery) -> Result<wire::EventViews, Refusal> {
+    let limit = if request.limit == 0 { EVENTS_DEFAULT_LIMIT } else { request.limit as usize };
+    let subject = request.subject.as_ref().map(|filter| subject_id(state, filter)).transpose()?;
+    let all = state.events_after(request.after_sequence, usize::MAX);
+    let mut chosen: Vec<_> = all
+        .iter()
+        .filter(|event| {
+            subject.as_ref().is_none_or(|(kind, id)| event.subject.kind == *kind && event.subject.id == *id)
+        })
+        .collect();
+    let newest = chosen.split_off(chosen.len().saturating_sub(limit));
+    Ok(wire::EventViews { events: newest.into_iter().map(|event| views::event(state, event)).collect() })
+}
+
+fn subject_id(state: &State, filter: &wire::SubjectFilter) -> Result<(ObjectKind, String), Refusal> {
+    let kind = proto::answer::object_kind_from_wire(filter.kind).map_err(|_| unsupported_query())?;
+    let id = match kind {
+        ObjectKind::Group => state.resolve_group(&filter.name)?.to_string(),
+        ObjectKind::Resource => state.resolve_resource(&filter.name)?.to_string(),
+        ObjectKind::Node => state.resolve_node(&filter.name)?.to_string(),
+        ObjectKind::ResourceType => state.resolve_type(&filter.name)?.name.clone(),
+        ObjectKind::GroupSet => state.resolve_group_set(&filter.name)?.to_string(),
+        ObjectKind::AffinityRule => state.resolve_rule(&filter.name)?.name.clone(),
+        ObjectKind::FaultDomain => state.resolve_fault_domain(&filter.name)?.to_string(),
+        ObjectKind::Network => state.resolve_network(&filter.name)?.to_string(),
+        ObjectKind::NetworkInterface => state.resolve_interface(&filter.name)?.to_string(),
+        _ => state.config().cluster.instance.to_string(),
+    };
+    Ok((kind, id))
+}
+
+/// All values come from one moment (CLUSREG_DATABASE_ISOLATE_READ): one published state answers the whole batch.
+fn read_batch(state: &State, request: wire::ReadBatchQuery) -> Result<wire::ReadBatchResult, Refusal> {
+    if request.steps.len() > BATCH_READS_MAX {
+        let message = format!("A batch reads at most {BATCH_READS_MAX} values, this one {}", request.steps.len());
+        return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message));
+    }
+    let read = |step: &wire::ReadStep| {
+        let path = match (request.root.is_empty(), step.path.is_empty()) {
+            (true, _) => step.path.clone(),
+            (_, true) => request.root.clone(),
+            _ => format!("{}\\{}", request.root, step.path),
+        };
+        let result = match state.hive().value(&path, &step.name) {
+            Some(value) => wire::read_result::Result::Value(value_to_wire(value)),
+            None => wire::read_result::Result::Error(Win32Code::ERROR_FILE_NOT_FOUND.number()),
+        };
+        wire::ReadResult { result: Some(result) }
+    };
+    Ok(wire::ReadBatchResult { results: request.steps.iter().map(read).collect() })
+}
+
+/// What the command would be answered.
+fn check(state: &State, request: wire::CheckQuery) -> Result<wire::Accepted, Refusal> {
+    let command = super::decode_command(request.command)?;
+    let reply = state.would_reply(&command).ok_or_else(unsupported_query)??;
+    Ok(proto::answer::accepted_to_wire(&reply))
+}
+
+/// Strictly more than half of the votes have to be present (policies 14).
+fn keeps_quorum(published: &PublishedState, request: &wire::VoterQuery) -> Result<bool, Refusal> {
+    let state = &published.state;
+    let lost = request.node.as_deref().map(|name| state.resolve_node(name)).transpose()?;
+    let votes: Vec<Option<NodeId>> =
+        votes(published).filter(|node| !request.evicted || node.is_none() || *node != lost).collect();
+    let present = votes.iter().filter(|node| match node {
+        None => request.node.is_some(),
+        Some(node) => Some(*node) != lost && state.active_incarnation(*node).is_some(),
+    });
+    Ok(2 * present.count() > votes.len())
+}
+
+/// Whether those that are left have a majority when all of these nodes fail in the same moment.
+pub fn has_quorum_without(published: &PublishedState, lost: &BTreeSet<NodeId>) -> bool {
+    let is_present = |node: &NodeId| !lost.contains(node) && published.state.active_incarnation(*node).is_some();
+    let present = votes(published).filter(|node| node.as_ref().is_none_or(is_present)).count();
+    lost.is_empty() || 2 * present > votes(published).count()
+}
+
+/// Whose each vote is; `None` for that of the witness.
+fn votes(published: &PublishedState) -> impl Iterator<Item = Option<NodeId>> + '_ {
+    published.status.voters.voters.iter().map(|voter: &VoterId| match voter.second_of() {
+        Some(of) => Some(of.node),
+        None => Some(voter.node).filter(|_| !voter.is_extra()),
+    })
+}
+
+fn key_not_found(path: &str) -> Refusal {
+    Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, format!("The cluster database has no key '{path}'"))
+        .next("quorate db tree")
+}
+
+pub fn unsupported_query() -> Refusal {
+    Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, "The query is not one that this version understands")
+}

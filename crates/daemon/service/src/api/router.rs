@@ -1,0 +1,170 @@
+//! Any node answers any request: commands find the leader, reads wait until this node knows enough.
+
+use super::views;
+use crate::host::controls::HostControls;
+use crate::metrics::COMMIT_LATENCY;
+use crate::peers::Forwarder;
+use crate::runtime::event::{Event, EventSender};
+use crate::runtime::published_state::{PublishedState, StateReader};
+use crate::system::clock::boot_time;
+use cluster_state::command::LogCommand;
+use cluster_state::outcome::Reply;
+use consensus::io::Role;
+use model::{Refusal, Request, Win32Code};
+use node::ClientResponse;
+use peer_proto::forward::Forwarded;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::oneshot;
+use tokio::time::Instant;
+
+/// How long a request looks for a leader: longer than an election, shorter than a client's patience.
+const LEADER_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long the transfer of the leadership may take, and when it is asked for once more.
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
+const TRANSFER_RETRY_INTERVAL: Duration = Duration::from_secs(1);
+/// Between two looks.
+const RETRY_INTERVAL: Duration = Duration::from_millis(20);
+
+#[derive(Clone)]
+pub struct Router {
+    pub events: EventSender,
+    pub latest: StateReader,
+    pub forwarder: Forwarder,
+    pub controls: HostControls,
+}
+
+impl Router {
+    /// Applies a command once, wherever the leader is. The same request id may be used again after a lost answer. ERROR_TIMEOUT: it may
+    /// be in the log of a node, and be done yet; every other refusal means that it was not done.
+    pub async fn execute(&self, request: Request, command: LogCommand) -> Result<Reply, Refusal> {
+        let (started_at, asked_ms_ago) = (Instant::now(), request.age_ms);
+        let deadline = started_at + LEADER_TIMEOUT;
+        let (mut request, mut proposed) = (request, false);
+        loop {
+            match self.submit_locally(&request, &command).await {
+                Some(ClientResponse::Applied(reply)) => return reply,
+                // Without a connection nothing reaches it.
+                Some(ClientResponse::NotLeader(Some(leader))) if self.forwarder.is_connected(leader) => {
+                    match self.forwarder.forward(leader, &request, &command).await {
+                        Forwarded::Answered(reply) => return reply,
+                        Forwarded::NotLeader(_) => {}
+                        Forwarded::Retry => proposed = true,
+                    }
+                }
+                Some(ClientResponse::NotLeader(_)) => {}
+                Some(_) => proposed = true,
+                // The event loop has ended, with this command or before it.
+                None => return Err(outcome_unknown("this node's service is stopping")),
+            }
+            if Instant::now() >= deadline {
+                return Err(if proposed {
+                    outcome_unknown("the leader was lost before it answered")
+                } else {
+                    no_quorum()
+                });
+            }
+            tokio::time::sleep(RETRY_INTERVAL).await;
+            request.age_ms = asked_ms_ago + started_at.elapsed().as_millis() as u64;
+        }
+    }
+
+    /// The state after a change that was made: that it cannot be read does not undo the change.
+    pub async fn read_after_change(&self) -> Result<Arc<PublishedState>, Refusal> {
+        self.read().await.map_err(|refusal| outcome_unknown(&refusal.message))
+    }
+
+    /// A command that another node forwarded: answered from here, or not at all.
+    pub async fn execute_locally(&self, request: Request, command: LogCommand) -> Forwarded {
+        match self.submit_locally(&request, &command).await {
+            Some(ClientResponse::Applied(reply)) => Forwarded::Answered(reply),
+            Some(ClientResponse::NotLeader(_)) => Forwarded::NotLeader(self.latest.get().status.leader),
+            _ => Forwarded::Retry,
+        }
+    }
+
+    /// The state as of now or later, confirmed by a quorum (Raft 6.4).
+    pub async fn read(&self) -> Result<Arc<PublishedState>, Refusal> {
+        let deadline = Instant::now() + LEADER_TIMEOUT;
+        loop {
+            let (response, receiver) = oneshot::channel();
+            self.events.send(Event::Read { responder: response });
+            match tokio::time::timeout_at(deadline, receiver).await {
+                Ok(Ok(ClientResponse::Readable)) => return Ok(self.latest.get()),
+                Ok(Ok(_)) => {}
+                Ok(Err(_)) => return Err(shutting_down()),
+                Err(_) => return Err(no_quorum()),
+            }
+            if Instant::now() >= deadline {
+                return Err(no_quorum());
+            }
+            tokio::time::sleep(RETRY_INTERVAL).await;
+        }
+    }
+
+    /// Makes another node the leader, wherever the present one is. Nothing that runs moves.
+    pub async fn transfer_leadership(&self, node: &str) -> Result<Reply, Refusal> {
+        let published = self.read().await?;
+        let to = published.state.resolve_node(node)?;
+        let name = views::node_name(&published.state, to);
+        if published.state.active_incarnation(to).is_none() {
+            let message = format!("{name} is down and cannot lead");
+            return Err(Refusal::new(Win32Code::ERROR_CLUSTER_NODE_DOWN, message).next("quorate node list"));
+        }
+        if !published.status.voters.voters.iter().any(|voter| voter.node == to) {
+            let message = format!("{name} has no vote and cannot lead");
+            return Err(Refusal::new(Win32Code::ERROR_CLUSTER_INVALID_REQUEST, message).next("quorate node list"));
+        }
+        let mut latest = self.latest.clone();
+        let deadline = Instant::now() + TRANSFER_TIMEOUT;
+        while Instant::now() < deadline {
+            let status = latest.get().status.clone();
+            match status.leader {
+                Some(leader) if leader.node == to => return Ok(Reply::Done),
+                _ if status.role == Role::Leader => self.events.input(node::Input::TransferLeadership { to }),
+                Some(leader) => drop(self.forwarder.transfer_leadership(leader.node, to).await),
+                None => {}
+            }
+            // Asked again when it did not come to be: the leader may have been another one meanwhile.
+            let retry_at = deadline.min(Instant::now() + TRANSFER_RETRY_INTERVAL);
+            let transferred = async {
+                while latest.get().status.leader.is_none_or(|leader| leader.node != to) && latest.changed().await {}
+            };
+            drop(tokio::time::timeout_at(retry_at, transferred).await);
+        }
+        let message = format!("{name} did not take the leadership within {} s", TRANSFER_TIMEOUT.as_secs());
+        Err(Refusal::new(Win32Code::ERROR_TIMEOUT, message).next("quorate cluster show"))
+    }
+
+    async fn submit_locally(&self, request: &Request, command: &LogCommand) -> Option<ClientResponse> {
+        let (response, receiver) = oneshot::channel();
+        let (request, command, arrived) = (request.clone(), command.clone(), boot_time());
+        self.events.send(Event::Request { request, command, responder: response, arrived });
+        let response = match tokio::time::timeout(LEADER_TIMEOUT, receiver).await {
+            Ok(response) => response.ok(),
+            Err(_) => Some(ClientResponse::Retry),
+        };
+        if matches!(response, Some(ClientResponse::Applied(_))) {
+            COMMIT_LATENCY.observe(Duration::from_nanos(boot_time().since_ns(arrived)));
+        }
+        response
+    }
+}
+
+/// Of a change that may have begun.
+fn outcome_unknown(why: &str) -> Refusal {
+    Refusal::new(Win32Code::ERROR_TIMEOUT, format!("Whether this was done is not known: {why}")).next("quorate status")
+}
+
+fn no_quorum() -> Refusal {
+    Refusal::new(
+        Win32Code::ERROR_CLUSTER_NO_QUORUM,
+        "The cluster has no leader with a majority behind it, so nothing can be read or changed safely now",
+    )
+    .next("quorate status")
+}
+
+pub(super) fn shutting_down() -> Refusal {
+    Refusal::new(Win32Code::ERROR_CLUSTER_NODE_SHUTTING_DOWN, "This node's service is stopping")
+        .next("systemctl status quorate")
+}

@@ -1,0 +1,50 @@
+//! Why something is as it is, in the form in which clients see it.
+
+use super::super::unsupported_request;
+use crate::system::clock::wall_time;
+use cluster_state::State;
+use cluster_state::runtime::explain::Statement;
+use model::{ObjectKind, Refusal, WallTime};
+use proto::client as wire;
+
+/// Now or at an earlier time.
+pub fn view(state: &State, request: &wire::ExplainQuery) -> Result<wire::ExplanationView, Refusal> {
+    let kind = match request.kind {
+        0 => None,
+        kind => Some(proto::answer::object_kind_from_wire(kind).map_err(|_| unsupported_request())?),
+    };
+    let explained = match request.at_ms {
+        Some(at_ms) => state.explain_past(kind, &request.name, WallTime(at_ms))?,
+        None => state.as_of(wall_time()).explain(kind, &request.name)?,
+    };
+    let statements = |all: &[Statement]| all.iter().map(statement).collect();
+    let kind_to_wire = |kind: ObjectKind| proto::answer::object_kind_to_wire(kind) as i32;
+    Ok(wire::ExplanationView {
+        kind: kind_to_wire(explained.kind),
+        id: explained.id.clone(),
+        name: explained.name.clone(),
+        state: explained.state.clone(),
+        owner: explained.owner.clone(),
+        time: super::rfc3339(explained.wall),
+        summary: explained.summary.clone(),
+        placed: explained.placed.as_ref().map(statement),
+        nodes: statements(&explained.nodes),
+        obstacles: statements(&explained.obstacles),
+        ahead: statements(&explained.upcoming),
+        chain: explained.chain.iter().map(|event| super::event(state, event)).collect(),
+        next: explained.next.clone(),
+        not_recorded: explained.not_recorded.clone(),
+        others: explained.others.iter().copied().map(kind_to_wire).collect(),
+    })
+}
+
+fn statement(statement: &Statement) -> wire::StatementView {
+    wire::StatementView {
+        text: statement.text.clone(),
+        rule: statement.rule.clone(),
+        next: statement.next.clone(),
+        node: statement.node.clone(),
+        possible: statement.possible,
+        in_ms: statement.in_ms,
+    }
+}

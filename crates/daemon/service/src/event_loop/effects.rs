@@ -1,0 +1,141 @@
+//! What the core wants done, done: the service as a [`node::Shell`].
+
+use crate::event_loop::{EventLoop, ExitReason};
+use crate::heartbeat::MembersUpdate;
+use crate::runtime::event::EventSender;
+use crate::runtime::notifications::{IndexedUpdate, WatchUpdate};
+use crate::runtime::published_state::PublishedState;
+use cluster_state::State;
+use cluster_state::command::LogCommand;
+use cluster_state::committed_batch::CommittedBatch;
+use cluster_state::outcome::Notification;
+use consensus::Beat;
+use consensus::io::{Message, Persist, WitnessCall};
+use membership::input::{ConsensusView, MembersView};
+use model::VOTERS_MAX;
+use model::level::SUPPORTED_VERSIONS;
+use node::{ClientResponse, ComparisonTask, EndCause, HostCommand, Input, Shell, SnapshotTask, Ticket, timing};
+use std::time::Duration;
+
+impl Shell for EventLoop {
+    fn update_lease_machine(&mut self, members: Option<MembersView>, view: Option<ConsensusView>) {
+        let members = members.map(|members| self.apply_members(members));
+        view.iter().for_each(|view| self.log_lagging_nodes(view));
+        self.heartbeats.update_views(members, view);
+        self.heartbeats.set_commit_index(self.node.status().commit_index);
+    }
+
+    /// In large clusters the log's heartbeats are datagrams while nothing is being written. As soon as something is, they show that the links work;
+    /// and where a link is down no node is to be heard past it (leases 18).
+    fn send(&mut self, message: Message) {
+        let is_large = self.node.state().config().nodes.len() > VOTERS_MAX;
+        let is_idle = |beat: &Beat| is_large && beat.commit == self.node.status().last_index;
+        let beat = Beat::from_message(&message);
+        self.loop_state.sent_heartbeat |= beat.is_some_and(|beat| !beat.is_response);
+        let beat = beat.filter(|beat| is_idle(beat) && self.peers.is_connected(beat.to.node));
+        if !beat.is_some_and(|beat| self.heartbeats.piggyback(beat)) {
+            self.peers.send(message);
+        }
+    }
+
+    fn persist(&mut self, batches: Vec<Persist>) {
+        for batch in batches {
+            if let Some(snapshot) = &batch.snapshot {
+                let index = snapshot.index;
+                tracing::info!(index, "took over a snapshot: what this node missed is in no log any more");
+            }
+            self.track_batch(batch.number);
+            self.log_writer.write(batch);
+        }
+    }
+
+    fn call_witness(&mut self, call: WitnessCall) {
+        self.witness.start_call(call, self.node.state());
+    }
+
+    /// Also when only the leader is another one, or none: nothing is applied then, and it is what people want to know.
+    fn publish(&mut self, state: Option<State>) {
+        let status = self.node.status();
+        let handing_over = self.node.is_handing_over();
+        let current = (status.term, status.role, status.leader, handing_over);
+        if state.is_some() || current != self.loop_state.published_status {
+            let state = state.unwrap_or_else(|| self.node.state().clone());
+            self.publisher.publish(PublishedState { state, status: status.clone(), handing_over });
+            self.loop_state.published_status = current;
+        }
+    }
+
+    fn respond(&mut self, ticket: Ticket, answer: ClientResponse) {
+        if let Some(responder) = self.loop_state.pending.remove(&ticket) {
+            // The caller may have gone.
+            drop(responder.send(answer));
+        }
+    }
+
+    fn forward(&mut self, command: LogCommand) {
+        self.peers.forward_proposal(self.node.leader(), command);
+    }
+
+    fn command_host(&mut self, command: HostCommand) {
+        self.host.send(command, self.node.state());
+    }
+
+    fn notify_watchers(
+        &mut self,
+        notifications: Vec<Notification>,
+        batches: Vec<(u64, CommittedBatch)>,
+        has_gap: bool,
+    ) {
+        // Copies of what a large batch did are not made without a watcher.
+        if self.notifications.receiver_count() == 0 {
+            return;
+        }
+        let index = self.node.state().index();
+        let gap = has_gap.then_some(WatchUpdate::Gap).into_iter();
+        let notifications = gap.chain(notifications.into_iter().map(WatchUpdate::Notification));
+        let batches = batches.into_iter().map(|(index, batch)| (index, WatchUpdate::Batch(batch)));
+        let payload = notifications.map(|payload| (index, payload)).chain(batches);
+        let updates: Vec<_> = payload.map(|(index, payload)| IndexedUpdate { index, update: payload }).collect();
+        if !updates.is_empty() {
+            // The last of them may just have gone.
+            drop(self.notifications.send(updates.into()));
+        }
+    }
+
+    fn save_snapshot(&mut self, task: SnapshotTask) {
+        self.log_writer.save(task);
+    }
+
+    fn compute_checksum(&mut self, task: ComparisonTask) {
+        spawn_checksum(task, self.events.clone());
+    }
+
+    fn end(&mut self, cause: EndCause) {
+        if self.loop_state.exit_reason.is_none() && !self.is_stopping() {
+            self.loop_state.exit_reason = Some(match self.node.state().check_runnable(SUPPORTED_VERSIONS) {
+                Err(reason) => ExitReason::Fatal(reason),
+                Ok(()) => ExitReason::IncarnationEnded(cause),
+            });
+        }
+    }
+}
+
+impl EventLoop {
+    fn apply_members(&mut self, members: MembersView) -> MembersUpdate {
+        self.update_timing(&members);
+        self.tick = Duration::from_millis(timing::tick_ms(members.lease_ms));
+        self.peers.update(self.node.state());
+        self.keys.update(self.node.state(), &self.heartbeats);
+        self.host.update_peers(&self.peers);
+        let routes = self.peers.heartbeat_routes();
+        MembersUpdate { members, routes, release_keys: self.node.state().release_keys() }
+    }
+}
+
+/// Beside everything else: of a large state it takes a while.
+fn spawn_checksum(task: ComparisonTask, events: EventSender) {
+    crate::runtime::log_writer::spawn_thread("comparison", move || {
+        let parts = store_proto::snapshot::digest(&task.state.to_image());
+        events.input(Input::ChecksumComputed { index: task.index, parts });
+    });
+}

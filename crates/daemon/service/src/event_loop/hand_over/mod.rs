@@ -1,0 +1,259 @@
+//! This service becomes another program, while its host goes on (leases 12 to 17): `node` says when everything is ready, and here the
+//! program is replaced. What fails before that changes nothing.
+//!
+//! Start reading at [`EventLoop::start_hand_over`]; the successor's side is [`inherited`].
+
+mod descriptors;
+mod inherited;
+mod memory;
+
+pub use inherited::Inherited;
+
+use crate::event_loop::EventLoop;
+use crate::heartbeat::PausedHeartbeats;
+use crate::host::PausedHost;
+use crate::runtime::event::{Event, EventSender};
+use crate::runtime::signals::StopRequests;
+use bytes::Bytes;
+use cluster_state::runtime::HAND_OVER_MS_MAX;
+use host_proto::handover::v1::{Descriptor, Host, Memory};
+use host_proto::handover::{FORMAT_VERSION, encode_memory};
+use model::{Guid, Incarnation, Refusal, VersionRange, VoterId, Win32Code};
+use node::{HandOverStep, Input, Now};
+use std::ffi::OsString;
+use std::fs::File;
+use std::io::{Error, Result};
+use std::net::TcpListener;
+use std::os::fd::{AsFd, BorrowedFd};
+use std::os::unix::net::UnixListener;
+use std::path::PathBuf;
+use std::sync::mpsc::Receiver;
+use tokio::sync::oneshot;
+
+/// Says to the next program that it is a successor.
+const SUCCESSOR_FLAG: &str = "--successor";
+
+/// What this life leaves to its successor beside what the event loop drives.
+pub struct HandOverAssets {
+    pub me: VoterId,
+    pub instance: Guid,
+    pub incarnation: Incarnation,
+    pub release_seed: [u8; 32],
+    pub lock: File,
+    /// Not passed on: a service that was asked to stop has no successor.
+    pub stop: StopRequests,
+    pub client_socket: UnixListener,
+    pub peer_listener: TcpListener,
+    pub client_listener: Option<TcpListener>,
+}
+
+/// The caller, until the program is replaced: then the connection ends.
+pub type HandOverResponder = oneshot::Sender<std::result::Result<(), Refusal>>;
+
+/// A hand-over that goes on.
+#[derive(Default)]
+pub struct HandOverState {
+    responder: Option<HandOverResponder>,
+    program: PathBuf,
+}
+
+impl EventLoop {
+    /// First asks the installed program whether it understands what it would find.
+    pub(crate) fn start_hand_over(&mut self, responder: HandOverResponder) {
+        if let Err(refusal) = self.check_hand_over() {
+            // The caller may have gone.
+            return drop(responder.send(Err(refusal)));
+        }
+        let program = match resource_host::installed_program() {
+            Ok(program) => program,
+            Err(error) => return drop(responder.send(Err(incompatible_refusal(&error.to_string())))),
+        };
+        self.loop_state.hand_over = HandOverState { responder: Some(responder), program: program.clone() };
+        let (events, protocol) = (self.events.clone(), self.host.protocol());
+        crate::runtime::log_writer::spawn_thread("next version", move || probe_program(&program, protocol, &events));
+    }
+
+    fn check_hand_over(&self) -> std::result::Result<(), Refusal> {
+        let refusal = |message: &str| Refusal::new(Win32Code::ERROR_INVALID_STATE, message);
+        if self.loop_state.hand_over.responder.is_some()
+            || self.node.hand_over_step(crate::system::clock::boot_time()) != HandOverStep::None
+        {
+            return Err(refusal("This service is being replaced already").next("quorate status"));
+        }
+        if self.is_stop_requested() {
+            return Err(stopping_refusal());
+        }
+        if self.host.has_finished() || !self.node.is_member() {
+            let message = "This node is not a member of the cluster now, so there is nothing to hand over: restart its service instead";
+            return Err(refusal(message).next("systemctl restart quorate"));
+        }
+        Ok(())
+    }
+
+    /// The program has answered.
+    pub(crate) fn handle_program_probed(&mut self, now: Now, result: std::result::Result<VersionRange, String>) {
+        if self.loop_state.hand_over.responder.is_none() {
+            return; // It was given up meanwhile.
+        }
+        match result.and_then(|versions| self.node.state().check_runnable(versions)) {
+            Ok(()) => {
+                let lease_ms = HAND_OVER_MS_MAX;
+                tracing::info!(program = %self.loop_state.hand_over.program.display(), "the service is to be replaced by this program");
+                self.node.handle(now, Input::HandOver { lease_ms });
+            }
+            Err(reason) => self.refuse_hand_over(incompatible_refusal(&reason)),
+        }
+    }
+
+    /// The service was asked to stop. A successor would know nothing of it and go on, so there will be none.
+    pub(crate) fn abort_hand_over(&mut self, now: Now) {
+        if self.node.hand_over_step(now.boot) != HandOverStep::None {
+            self.node.handle(now, Input::HandOverFailed);
+        }
+        if self.loop_state.hand_over.responder.is_some() {
+            self.refuse_hand_over(stopping_refusal());
+        }
+    }
+
+    fn refuse_hand_over(&mut self, refusal: Refusal) {
+        tracing::warn!("the service is not replaced: {}", refusal.message);
+        if let Some(responder) = self.loop_state.hand_over.responder.take() {
+            drop(responder.send(Err(refusal)));
+        }
+    }
+
+    /// After each round of the loop.
+    pub(crate) fn advance_hand_over(&mut self, inbox: &Receiver<Event>) {
+        let now = self.zone.now();
+        if self.loop_state.exit_reason.is_some() {
+            return;
+        }
+        match self.node.hand_over_step(now.boot) {
+            HandOverStep::None | HandOverStep::Waiting(_) => {}
+            HandOverStep::GivenUp(awaited) => {
+                self.node.handle(now, Input::HandOverFailed);
+                let message = format!("The service was not replaced: {awaited} in time");
+                self.refuse_hand_over(Refusal::new(Win32Code::ERROR_TIMEOUT, message).next("quorate status"));
+            }
+            HandOverStep::Ready if self.host.has_finished() => {
+                self.node.handle(now, Input::HandOverFailed);
+                let message = "The service was not replaced: what it runs is being taken offline";
+                self.refuse_hand_over(Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("quorate status"));
+            }
+            HandOverStep::Ready if self.is_log_flushed() => self.hand_over(inbox),
+            HandOverStep::Ready => {}
+        }
+    }
+
+    /// Leases 14. Nothing is written or said to the host from here on, unless it turns out not to be possible yet.
+    fn hand_over(&mut self, inbox: &Receiver<Event>) {
+        let Some(host) = self.host.pause() else { return };
+        // What the host said before is in the inbox, and counts.
+        self.step(inbox.try_iter().collect());
+        let now = self.zone.now();
+        let ready = self.node.hand_over_step(now.boot) == HandOverStep::Ready && self.is_log_flushed();
+        if !ready || self.loop_state.exit_reason.is_some() || self.host.has_finished() || !self.host.flush() {
+            return self.host.resume(host);
+        }
+        let heartbeats = self.heartbeats.pause();
+        let error = match self.replace_program(&host, &heartbeats) {
+            Ok(error) | Err(error) => error,
+        };
+        heartbeats.resume();
+        self.host.resume(host);
+        if self.hand_over_assets.stop.is_pending() {
+            return; // The loop is told next, and gives this up.
+        }
+        self.node.handle(now, Input::HandOverFailed);
+        crate::system::systemd_notify::ready("the service was not replaced");
+        self.refuse_hand_over(incompatible_refusal(&error.to_string()));
+    }
+
+    /// Returns only what went wrong: `Ok` when the program could not be run, after which everything is as before.
+    fn replace_program(&self, host: &PausedHost, heartbeats: &PausedHeartbeats) -> Result<Error> {
+        let input = std::io::stdin().as_fd().try_clone_to_owned()?;
+        let assets = &self.hand_over_assets;
+        let udp = self.heartbeats.socket();
+        let mut descriptors: Vec<(Descriptor, BorrowedFd<'_>)> = vec![
+            (Descriptor::Lock, assets.lock.as_fd()),
+            (Descriptor::HostSocket, host.socket()),
+            (Descriptor::LeasePipe, host.lease()),
+            (Descriptor::StandardInput, input.as_fd()),
+            (Descriptor::Heartbeats, udp.as_fd()),
+            (Descriptor::ClientSocket, assets.client_socket.as_fd()),
+            (Descriptor::PeerListener, assets.peer_listener.as_fd()),
+        ];
+        descriptors.extend(assets.client_listener.as_ref().map(|tcp| (Descriptor::ClientListener, tcp.as_fd())));
+        let (kinds, descriptors): (Vec<Descriptor>, Vec<BorrowedFd<'_>>) = descriptors.into_iter().unzip();
+        let memory = encode_memory(&self.memory_for_successor(host, heartbeats, &kinds));
+        let inheritance = descriptors::pack(&memory, &descriptors)?;
+        if self.hand_over_assets.stop.is_pending() {
+            return Err(Error::other("the service was asked to stop"));
+        }
+        crate::system::systemd_notify::reloading();
+        tracing::info!("this program ends here, and the next one goes on");
+        let error = descriptors::exec_program(&self.loop_state.hand_over.program, &successor_args(), inheritance);
+        rustix::stdio::dup2_stdin(&input)?;
+        self.host.restore_signals();
+        Ok(error)
+    }
+
+    fn memory_for_successor(&self, host: &PausedHost, heartbeats: &PausedHeartbeats, kinds: &[Descriptor]) -> Memory {
+        let (inheritance, assets) = (self.node.state_for_successor(), &self.hand_over_assets);
+        Memory {
+            form: FORMAT_VERSION,
+            pid: std::process::id(),
+            node: assets.me.node.0,
+            storage: assets.me.storage,
+            cluster_instance: Bytes::copy_from_slice(&assets.instance.0),
+            incarnation: assets.incarnation.0,
+            release_seed: Bytes::copy_from_slice(&assets.release_seed),
+            last_heartbeat: heartbeats.last_sent(),
+            applied: inheritance.applied,
+            number: inheritance.number,
+            until_ns: inheritance.until.0,
+            attempts: memory::attempts_to_wire(inheritance.attempts),
+            host: Some(Host {
+                pid: self.host.pid().get(),
+                peers: self.host.peers().to_vec(),
+                unread: Bytes::copy_from_slice(host.unread()),
+                protocol: self.host.protocol(),
+            }),
+            descriptors: kinds.iter().map(|kind| i32::from(*kind)).collect(),
+            version: env!("CARGO_PKG_VERSION").into(),
+        }
+    }
+}
+
+/// As this program was started, and the word that makes the next one a successor.
+fn successor_args() -> Vec<OsString> {
+    let given = std::env::args_os().skip(1).filter(|argument| argument != SUCCESSOR_FLAG);
+    given.chain([OsString::from(SUCCESSOR_FLAG)]).collect()
+}
+
+fn probe_program(program: &std::path::Path, protocol: u32, events: &EventSender) {
+    let result = match resource_host::versions::query(program) {
+        Err(error) => Err(error.to_string()),
+        Ok(versions) if !versions.host_protocols.contains(&protocol) => {
+            Err(format!("it does not understand version {protocol} of the resource host that runs"))
+        }
+        Ok(versions) if !versions.hand_over_formats.contains(&FORMAT_VERSION) => {
+            Err("it does not understand what this version hands over".into())
+        }
+        Ok(versions) => Ok(versions.levels),
+    };
+    events.send(Event::NextProgramProbed(result));
+}
+
+fn stopping_refusal() -> Refusal {
+    let message = "The service was asked to stop, so it is not replaced by another program";
+    Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("systemctl start quorate")
+}
+
+fn incompatible_refusal(reason: &str) -> Refusal {
+    let message = format!(
+        "The service cannot be replaced by the program that is installed now: {reason}. What runs here goes on under the present one; a \
+         restart, which moves it to other nodes, brings the new one"
+    );
+    Refusal::new(Win32Code::ERROR_REVISION_MISMATCH, message).next("systemctl restart quorate")
+}

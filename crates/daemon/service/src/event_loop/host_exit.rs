@@ -1,0 +1,58 @@
+//! The end of the resource host: its last word, and what follows when it died (leases 8, 9).
+
+use crate::event_loop::{EventLoop, ExitReason};
+use model::Released;
+use node::{HostEvent, Input, Now};
+
+/// The last word of this node's host is said again until the state shows it: the log may have dropped it.
+const RELEASE_RESEND_INTERVAL_MS: u64 = 200;
+/// A host that dies so often within this time does so for a reason that another one will meet too.
+const HOST_CRASHES_MAX: usize = 5;
+const HOST_CRASH_WINDOW_MS: u64 = 60_000;
+
+impl EventLoop {
+    /// The host starts nothing any more: it is proposed that this incarnation is over (leases 9).
+    pub(crate) fn handle_host_finished(&mut self, now: Now, released: Released) {
+        self.loop_state.health.release = Some((released.clone(), now.boot));
+        self.node.handle(now, Input::Proposal(node::released_command(released)));
+    }
+
+    pub(crate) fn resend_release(&mut self, now: Now) {
+        let member = self.node.is_member();
+        let Some((released, sent_at)) = &mut self.loop_state.health.release else { return };
+        if member && now.boot >= sent_at.plus_ms(RELEASE_RESEND_INTERVAL_MS) {
+            *sent_at = now.boot;
+            self.node.handle(now, Input::Proposal(node::released_command(released.clone())));
+        }
+    }
+
+    /// The host ended by itself. If it let go for good, this incarnation is over with it, once the state says so or no node has
+    /// for a while (leases 8); otherwise it crashed, its guard has ended what it ran, and a new one takes its place.
+    pub(crate) fn handle_host_exited(&mut self, now: Now) {
+        let health = &mut self.loop_state.health;
+        if self.host.has_finished() {
+            health.host_exited_at = Some(now.boot);
+            return;
+        }
+        if health.stopping_since.is_some() {
+            tracing::error!("the resource host died while the service was stopping; everything it ran was ended");
+            self.loop_state.exit_reason = Some(ExitReason::Stopped);
+            return;
+        }
+        health.host_crashes.retain(|crash| now.boot < crash.plus_ms(HOST_CRASH_WINDOW_MS));
+        health.host_crashes.push_back(now.boot);
+        let crashes = health.host_crashes.len();
+        self.node.handle(now, Input::Host(HostEvent::Died));
+        if crashes >= HOST_CRASHES_MAX {
+            let seconds = HOST_CRASH_WINDOW_MS / 1_000;
+            let reason = format!("the resource host has died {crashes} times within {seconds} s");
+            self.loop_state.exit_reason = Some(ExitReason::Fatal(reason));
+            return;
+        }
+        tracing::error!("the resource host died; everything it ran was ended, and a new one is started");
+        if let Err(error) = self.host.restart(&self.heartbeats) {
+            self.loop_state.exit_reason =
+                Some(ExitReason::Fatal(format!("the resource host cannot be started: {error}")));
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! What this node is to the cluster, for readers of its log: a member, evicted, behind, or why it is outside.
+
+use crate::event_loop::{EventLoop, ExitReason};
+use membership::input::ConsensusView;
+use model::{BootTime, NodeId};
+use node::{EndCause, Now};
+
+/// A node that is said to be evicted looks for a leader so long before it believes it.
+const EVICTION_CONFIRM_MS: u64 = 3_000;
+/// A node that is no member says why, each time this has passed.
+const NON_MEMBER_LOG_INTERVAL_MS: u64 = 30_000;
+
+impl EventLoop {
+    pub(crate) fn handle_eviction_report(&mut self, now: Now, by: NodeId) {
+        if self.loop_state.health.eviction_reported_at.is_none() {
+            tracing::warn!(%by, "another node says that this one was evicted");
+            self.loop_state.health.eviction_reported_at = Some(now.boot);
+        }
+    }
+
+    /// One node may be wrong, or have an old log: what counts is that no leader takes this one in.
+    pub(crate) fn check_eviction(&mut self, now: BootTime) {
+        let Some(since) = self.loop_state.health.eviction_reported_at else { return };
+        if self.node.is_member() || self.node.leader().is_some() {
+            self.loop_state.health.eviction_reported_at = None;
+        } else if now >= since.plus_ms(EVICTION_CONFIRM_MS) && !self.is_stopping() {
+            self.loop_state.exit_reason = Some(ExitReason::IncarnationEnded(EndCause::Evicted));
+        }
+    }
+
+    /// Leases 18.
+    pub(crate) fn log_lagging_nodes(&mut self, view: &ConsensusView) {
+        let before = std::mem::replace(&mut self.loop_state.health.logged.behind, view.behind.clone());
+        for node in view.behind.iter().filter(|node| !before.contains(node)) {
+            tracing::warn!(
+                %node,
+                "a node does not keep up with the log, so its lease is not renewed and its groups run elsewhere; check its disk, and \
+                 TCP between the nodes"
+            );
+        }
+    }
+
+    /// Writes to the log what has changed for this node as a part of the cluster.
+    pub(crate) fn log_membership(&mut self, now: BootTime) {
+        let (member, leader) = (self.node.is_member(), self.node.leader());
+        let stopping = self.is_stopping();
+        let logged = &mut self.loop_state.health.logged;
+        if leader != logged.leader {
+            logged.leader = leader;
+            match leader {
+                Some(leader) => tracing::info!(%leader, term = self.node.status().term, "there is a leader"),
+                None => tracing::warn!("there is no leader"),
+            }
+        }
+        if member != logged.member {
+            logged.member = member;
+            logged.non_member_since = None;
+            if member {
+                tracing::info!("this node is a member of the cluster");
+            }
+        }
+        if member || stopping {
+            return;
+        }
+        let first = logged.non_member_since.is_none();
+        let since = *logged.non_member_since.get_or_insert(now);
+        let is_due = now.since_ns(since) / 1_000_000 > NON_MEMBER_LOG_INTERVAL_MS;
+        if is_due {
+            logged.non_member_since = Some(now);
+            tracing::warn!("this node is not a member of the cluster: {}", self.non_member_reason());
+        }
+        if (first || is_due)
+            && let Some(warning) = self.address_mismatch_warning()
+        {
+            tracing::warn!("{warning}");
+        }
+    }
+
+    /// The others look for this node where the state has it, and it may have another address since.
+    fn address_mismatch_warning(&self) -> Option<String> {
+        let known = self.peers.mismatched_address(self.node.state())?;
+        let (me, here) = (self.host.node(), self.peer_address);
+        let command = format!("quorate node set {me} Address={here}");
+        Some(format!("the cluster knows this node at {known}, and it listens at {here}; on another node: {command}"))
+    }
+
+    fn non_member_reason(&self) -> &'static str {
+        let state = self.node.state();
+        let me = self.host.node();
+        if self.node.leader().is_none() {
+            "there is no leader with a majority that it can reach"
+        } else if !state.is_formed() {
+            "it has not received the cluster's state yet"
+        } else if !state.has_node(me) {
+            "the cluster does not know it; it was evicted, or not added yet"
+        } else if state.quarantine_of(me).is_some() {
+            "it is quarantined, because its service ended again and again; quorate node clear-quarantine ends that"
+        } else if state.active_incarnation(me).is_some() {
+            "the cluster still counts its earlier life as a member"
+        } else if self.loop_state.health.release.is_some() {
+            "its resource host has let go for good"
+        } else {
+            "it has asked to join, and the cluster has not taken it in yet"
+        }
+    }
+}

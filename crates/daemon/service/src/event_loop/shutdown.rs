@@ -1,0 +1,50 @@
+//! The service stops: its resources are taken offline, and the cluster takes note.
+
+use crate::event_loop::{EventLoop, ExitReason};
+use model::BootTime;
+use node::timing::STOP_TIMEOUT_MS;
+use node::{Input, Now};
+
+/// How long a stopping service waits for a leader who could take note: there is none when all nodes stop at once.
+pub(crate) const LEADERLESS_TIMEOUT_MS: u64 = 1_000;
+
+impl EventLoop {
+    pub(crate) fn is_stopping(&self) -> bool {
+        self.loop_state.health.stopping_since.is_some()
+    }
+
+    /// It was asked to stop, and perhaps its groups are being moved away first.
+    pub(crate) fn is_stop_requested(&self) -> bool {
+        self.is_stopping() || self.loop_state.health.drain.is_some()
+    }
+
+    pub(crate) fn start_shutdown(&mut self, now: Now) {
+        if !self.is_stopping() {
+            tracing::info!("stopping: resources are taken offline here");
+            crate::system::systemd_notify::stopping();
+            self.loop_state.health.stopping_since = Some(now.boot);
+            self.node.handle(now, Input::Stopping);
+            self.host.finish();
+        }
+    }
+
+    /// A stopping service is done when the cluster has taken note, or cannot.
+    pub(crate) fn advance_shutdown(&mut self, now: BootTime) {
+        let Some(since) = self.loop_state.health.stopping_since else { return };
+        let waited_ms = now.since_ns(since) / 1_000_000;
+        let finished = self.host.has_finished();
+        if let Some(reason) = self.loop_state.health.cluster_exit.clone() {
+            return self.await_peers_exit(reason, waited_ms, finished, STOP_TIMEOUT_MS);
+        }
+        let released = finished && !self.node.is_member() && !self.node.is_needed_for_quorum();
+        let leaderless = finished && self.node.leader().is_none() && waited_ms > LEADERLESS_TIMEOUT_MS;
+        let timed_out = waited_ms > STOP_TIMEOUT_MS;
+        if timed_out && !finished {
+            let seconds = STOP_TIMEOUT_MS / 1_000;
+            tracing::warn!("not everything was taken offline within {seconds} s: what still runs is ended now");
+        }
+        if released || leaderless || timed_out {
+            self.loop_state.exit_reason = Some(ExitReason::Stopped);
+        }
+    }
+}

@@ -1,0 +1,551 @@
+//! The thread of the lease machine: heartbeats, rounds and grants over UDP. It waits for nothing but its socket and its clock:
+//! never for the disk, never for `apply`, never for the event loop.
+
+pub(crate) mod authentication;
+pub(crate) mod dedup;
+pub(crate) mod mtu_probe;
+pub(crate) mod path_selector;
+pub(crate) mod raft_beats;
+pub(crate) mod recency;
+pub(crate) mod release_verifier;
+pub(crate) mod split_brain;
+
+use crate::metrics::LEASE_MARGINS;
+use crate::runtime::event::{Event, EventSender};
+use crate::runtime::log_writer::spawn_thread;
+use crate::system::clock::boot_time;
+use dedup::Deduplicator;
+use raft_beats::RaftBeats;
+
+use authentication::{Authenticator, Envelope};
+use bytes::Bytes;
+use consensus::Beat;
+use membership::input::{ConsensusView, Input, MembersView};
+use membership::message::Message;
+use membership::output::{Output, PathPolicy};
+use membership::{Config, Machine};
+use model::{BootTime, Guid, Incarnation, NodeId};
+use node::quorum::split_brain::SplitBrain;
+use path_selector::PathSelector;
+use peer_proto::datagram::{Datagram, decode_datagram, encode_datagram};
+use recency::Recency;
+use release_verifier::{ReleaseVerdict, ReleaseVerifier};
+use resource_host::launch::LeaseSender;
+use rustix::event::{EventfdFlags, PollFd, PollFlags, Timespec, eventfd, poll};
+use split_brain::CloneDetector;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::ErrorKind;
+use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::os::fd::{AsFd, OwnedFd};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, mpsc};
+use std::time::Duration;
+
+/// Longest datagram taken; a `Released` with the groups of a full node needs the space.
+const DATAGRAM_BYTES_MAX: usize = 65_507;
+
+/// What the event loop tells the thread. Held for moments only, on both sides.
+#[derive(Default)]
+struct Mailbox {
+    consensus: Option<ConsensusView>,
+    /// The latest of them, also after the thread has taken it.
+    latest: ConsensusView,
+    members: Option<MembersView>,
+    routes: BTreeMap<NodeId, Vec<UdpRoute>>,
+    sockets: Option<BTreeMap<IpAddr, Arc<UdpSocket>>>,
+    release_keys: BTreeMap<(NodeId, Incarnation), Bytes>,
+    authenticator: Option<Authenticator>,
+    /// To the resource host.
+    lease_sender: Option<LeaseSender>,
+    /// The end that it has taken in place of a later one.
+    lease_cut: Option<BootTime>,
+    pause: Option<PauseRequest>,
+}
+
+/// How a node is reached.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct UdpRoute {
+    /// From which address; `None`: from the one by which this node was added.
+    pub from: Option<IpAddr>,
+    pub to: SocketAddr,
+}
+
+/// The thread is to stand still, and to say the number of the last heartbeat that it sent.
+struct PauseRequest {
+    reply: mpsc::Sender<u64>,
+    resume: mpsc::Receiver<()>,
+}
+
+/// The thread stands still: it sends nothing and acknowledges nothing, until it is told to go on or this is dropped.
+pub struct PausedHeartbeats {
+    last_sent: u64,
+    resume: mpsc::Sender<()>,
+}
+
+impl PausedHeartbeats {
+    pub fn last_sent(&self) -> u64 {
+        self.last_sent
+    }
+
+    pub fn resume(self) {
+        drop(self.resume);
+    }
+}
+
+/// What the thread shows to the others.
+#[derive(Default)]
+pub struct Contacts {
+    /// Boot clock at which this node was last heard.
+    last_seen: Mutex<BTreeMap<NodeId, BootTime>>,
+    /// End of this node's lease, 0 before the first one.
+    lease_until: AtomicU64,
+    /// While this node leads: when the latest round that a quorum answered began. 0 before.
+    quorum_confirmed: AtomicU64,
+    recency: Recency,
+}
+
+impl Contacts {
+    pub fn last_seen(&self, node: NodeId) -> Option<BootTime> {
+        self.last_seen.lock().expect("no thread panics with it").get(&node).copied()
+    }
+
+    pub fn lease_until(&self) -> BootTime {
+        BootTime(self.lease_until.load(Ordering::Relaxed))
+    }
+
+    /// Whether a state that is applied up to here lacks nothing that is older than a lease.
+    pub fn is_recent(&self, applied: u64) -> bool {
+        self.recency.covers(boot_time(), applied)
+    }
+
+    pub fn quorum_confirmed(&self) -> BootTime {
+        BootTime(self.quorum_confirmed.load(Ordering::Relaxed))
+    }
+}
+
+/// The members as the applied state has them, and how to reach and believe them.
+pub struct MembersUpdate {
+    pub members: MembersView,
+    pub routes: BTreeMap<NodeId, Vec<UdpRoute>>,
+    pub release_keys: BTreeMap<(NodeId, Incarnation), Bytes>,
+}
+
+struct Shared {
+    mailbox: Mutex<Mailbox>,
+    /// Counts the changes of `told`.
+    generation: AtomicU64,
+    commit_index: AtomicU64,
+    wake: OwnedFd,
+    beats: Arc<RaftBeats>,
+    contacts: Arc<Contacts>,
+    /// For the next program.
+    socket: UdpSocket,
+}
+
+/// The event loop's handle to the thread.
+#[derive(Clone)]
+pub struct Heartbeats(Arc<Shared>);
+
+impl Heartbeats {
+    /// Starts the thread on a bound socket. `instance` marks this cluster's datagrams; others are dropped.
+    pub fn start(
+        socket: UdpSocket,
+        config: Config,
+        instance: Guid,
+        events: EventSender,
+    ) -> std::io::Result<Heartbeats> {
+        socket.set_nonblocking(true)?;
+        let wake = eventfd(0, EventfdFlags::NONBLOCK | EventfdFlags::CLOEXEC)?;
+        let shared = Arc::new(Shared {
+            mailbox: Mutex::default(),
+            generation: AtomicU64::new(0),
+            commit_index: AtomicU64::new(0),
+            wake,
+            beats: Arc::default(),
+            contacts: Arc::default(),
+            socket: socket.try_clone()?,
+        });
+        let me = config.me;
+        let thread = HeartbeatThread {
+            socket,
+            machine: Machine::new(config),
+            me,
+            instance,
+            shared: shared.clone(),
+            events,
+            view: ConsensusView::default(),
+            seen_generation: 0,
+            verifier: ReleaseVerifier::default(),
+            authenticator: Authenticator::default(),
+            outputs: Vec::new(),
+            unsendable: BTreeSet::new(),
+            extra_sockets: BTreeMap::new(),
+            dedup: Deduplicator::default(),
+            path_selector: PathSelector::default(),
+            clone_detector: CloneDetector::default(),
+        };
+        spawn_thread("heartbeats", move || {
+            if !resource_host::realtime::set_thread_priority() {
+                tracing::info!("heartbeats run without real-time priority: on a busy machine they may come late");
+            }
+            thread.run();
+        });
+        Ok(Heartbeats(shared))
+    }
+
+    pub fn contacts(&self) -> Arc<Contacts> {
+        self.0.contacts.clone()
+    }
+
+    pub fn socket(&self) -> &UdpSocket {
+        &self.0.socket
+    }
+
+    /// Leases 14: waits until the thread stands still, which it does before the next datagram.
+    pub fn pause(&self) -> PausedHeartbeats {
+        let ((reply, reply_receiver), (resume, resume_receiver)) = (mpsc::channel(), mpsc::channel());
+        self.update_mailbox(|mailbox| mailbox.pause = Some(PauseRequest { reply, resume: resume_receiver }));
+        let last_sent = reply_receiver.recv().expect("the thread lives as long as the process");
+        PausedHeartbeats { last_sent, resume }
+    }
+
+    /// What changed, in one piece: the members are never older than the view of the log that comes with them (leases, "What
+    /// the shell must do"). Takes effect before the next datagram is looked at.
+    /// A view that differs from the last one in its commit index alone does not wake the thread: it moves with every write, and
+    /// [`Heartbeats::set_commit_index`] brings it.
+    pub fn update_views(&self, members: Option<MembersUpdate>, consensus: Option<ConsensusView>) {
+        if members.is_none() && consensus.as_ref().is_none_or(|view| self.has_view(view)) {
+            return;
+        }
+        self.update_mailbox(|mailbox| {
+            if let Some(update) = members {
+                mailbox.members = Some(update.members);
+                mailbox.routes = update.routes;
+                mailbox.release_keys = update.release_keys;
+            }
+            if let Some(view) = consensus {
+                mailbox.latest = view.clone();
+                mailbox.consensus = Some(view);
+            }
+        });
+    }
+
+    pub fn set_routes(&self, routes: BTreeMap<NodeId, Vec<UdpRoute>>) {
+        self.update_mailbox(|mailbox| mailbox.routes = routes);
+    }
+
+    /// Those of this node's other addresses, all of them.
+    pub fn set_sockets(&self, sockets: BTreeMap<IpAddr, Arc<UdpSocket>>) {
+        self.update_mailbox(|mailbox| mailbox.sockets = Some(sockets));
+    }
+
+    pub fn set_authenticator(&self, authenticator: Authenticator) {
+        self.update_mailbox(|mailbox| mailbox.authenticator = Some(authenticator));
+    }
+
+    fn has_view(&self, view: &ConsensusView) -> bool {
+        let mailbox = self.0.mailbox.lock().expect("no thread panics with it");
+        let ConsensusView { term, leading, leader, own_term_applied, commit_index: _, voters, extra, behind } =
+            &mailbox.latest;
+        (*term, *leading, *leader, *own_term_applied) == (view.term, view.leading, view.leader, view.own_term_applied)
+            && (voters, extra, behind) == (&view.voters, &view.extra, &view.behind)
+    }
+
+    /// The commit index moves with every write; it must not wake the thread each time.
+    pub fn set_commit_index(&self, index: u64) {
+        self.0.commit_index.store(index, Ordering::Release);
+    }
+
+    /// The present lease goes to a new host at once: it may start nothing before.
+    pub fn set_lease_sender(&self, sender: Option<LeaseSender>) {
+        let until = self.0.contacts.lease_until();
+        if let (Some(sender), true) = (&sender, until > boot_time()) {
+            // The thread that waits for the host notices that it is gone.
+            drop(sender.send(until));
+        }
+        self.update_mailbox(|mailbox| mailbox.lease_sender = sender);
+    }
+
+    pub fn confirm_lease_cut(&self, until: BootTime) {
+        self.update_mailbox(|mailbox| mailbox.lease_cut = Some(until));
+    }
+
+    /// A heartbeat of the log goes with the next datagram to its node, or soon by itself. False: the link is to bring it as well.
+    pub fn piggyback(&self, beat: Beat) -> bool {
+        let both_vote = {
+            let voters = &self.0.mailbox.lock().expect("no thread panics with it").latest.voters;
+            voters.contains(&beat.from.node) && voters.contains(&beat.to.node)
+        };
+        let outcome = self.0.beats.enqueue(boot_time(), beat, both_vote);
+        if outcome.needs_wake {
+            self.wake();
+        }
+        outcome.is_enough
+    }
+
+    pub fn beats(&self) -> Arc<RaftBeats> {
+        self.0.beats.clone()
+    }
+
+    /// Answers to heartbeats of the log that have come since.
+    pub fn take_responses(&self) -> Vec<consensus::io::Message> {
+        self.0.beats.take_responses()
+    }
+
+    fn update_mailbox(&self, change: impl FnOnce(&mut Mailbox)) {
+        change(&mut self.0.mailbox.lock().expect("no thread panics with it"));
+        self.0.generation.fetch_add(1, Ordering::Release);
+        self.wake();
+    }
+
+    fn wake(&self) {
+        // It fails only when the counter is full, and then the thread wakes anyway.
+        let _ = rustix::io::write(&self.0.wake, &1u64.to_ne_bytes());
+    }
+}
+
+struct HeartbeatThread {
+    socket: UdpSocket,
+    machine: Machine,
+    me: NodeId,
+    instance: Guid,
+    shared: Arc<Shared>,
+    events: EventSender,
+    view: ConsensusView,
+    seen_generation: u64,
+    verifier: ReleaseVerifier,
+    authenticator: Authenticator,
+    outputs: Vec<Output>,
+    /// Where the system sends nothing: each is said once.
+    unsendable: BTreeSet<SocketAddr>,
+    extra_sockets: BTreeMap<IpAddr, Arc<UdpSocket>>,
+    dedup: Deduplicator,
+    path_selector: PathSelector,
+    clone_detector: CloneDetector,
+}
+
+impl HeartbeatThread {
+    fn run(mut self) {
+        let mut buffer = vec![0u8; DATAGRAM_BYTES_MAX];
+        loop {
+            self.wait();
+            self.apply_updates();
+            // Everything that arrived is seen before time is, so that a thread that was frozen removes no node that it can hear.
+            while let Ok((length, from)) = self.socket.recv_from(&mut buffer) {
+                self.receive(&buffer[..length], from, None);
+            }
+            for (at, socket) in self.extra_sockets.clone() {
+                while let Ok((length, from)) = socket.recv_from(&mut buffer) {
+                    self.receive(&buffer[..length], from, Some(at));
+                }
+            }
+            self.handle(Input::Wake);
+            for (to, over) in self.shared.beats.due(boot_time()) {
+                self.send(to, None, over);
+            }
+            let confirmed = self.machine.quorum_confirmed().unwrap_or(BootTime(0));
+            self.shared.contacts.quorum_confirmed.store(confirmed.0, Ordering::Relaxed);
+            if let Some((index, until)) = self.machine.confirmed_index() {
+                self.shared.contacts.recency.record(boot_time(), index, until);
+            }
+        }
+    }
+
+    fn wait(&self) {
+        let (now, batch_delay_ms) = (boot_time(), self.machine.batch_delay_ms());
+        let mut until = self.machine.next_wake();
+        let wake = self.shared.wake.as_fd();
+        let mut fds = vec![PollFd::from_borrowed_fd(wake, PollFlags::IN)];
+        if batch_delay_ms > 0 {
+            until = until.min(now.plus_ms(batch_delay_ms));
+        } else {
+            fds.push(PollFd::new(&self.socket, PollFlags::IN));
+            fds.extend(self.extra_sockets.values().map(|socket| PollFd::new(&**socket, PollFlags::IN)));
+        }
+        let left = self.shared.beats.sleep_deadline(until).since_ns(now);
+        let timeout = Timespec { tv_sec: (left / 1_000_000_000) as i64, tv_nsec: (left % 1_000_000_000) as i64 };
+        // Whatever ends the wait: the loop looks at everything.
+        let _ = poll(&mut fds, Some(&timeout));
+        let _ = rustix::io::read(wake, &mut [0u8; 8]);
+    }
+
+    /// Before each input: a promise must not be judged by what was true before it.
+    fn apply_updates(&mut self) {
+        let generation = self.shared.generation.load(Ordering::Acquire);
+        let commit_index = self.shared.commit_index.load(Ordering::Acquire);
+        if generation == self.seen_generation && commit_index == self.view.commit_index {
+            return;
+        }
+        self.seen_generation = generation;
+        let (consensus, members, pause, lease_cut) = {
+            let mut mailbox = self.shared.mailbox.lock().expect("no thread panics with it");
+            if let Some(authenticator) = mailbox.authenticator.take() {
+                self.authenticator = authenticator;
+            }
+            if let Some(sockets) = mailbox.sockets.take() {
+                self.extra_sockets = sockets;
+            }
+            (mailbox.consensus.take(), mailbox.members.take(), mailbox.pause.take(), mailbox.lease_cut.take())
+        };
+        if let Some(members) = members {
+            self.handle(Input::Members(members));
+        }
+        let mut view = consensus.unwrap_or_else(|| self.view.clone());
+        view.commit_index = view.commit_index.max(commit_index);
+        if view != self.view {
+            self.view = view.clone();
+            self.handle(Input::Consensus(view));
+        }
+        if let Some(until) = lease_cut {
+            self.handle(Input::LeaseCut { until });
+        }
+        if let Some(PauseRequest { reply, resume }) = pause {
+            // Its end is the word to go on.
+            let _ = reply.send(self.machine.last_sent());
+            let _ = resume.recv();
+        }
+    }
+
+    /// `at`: which of this node's other addresses.
+    fn receive(&mut self, datagram: &[u8], source: SocketAddr, at: Option<IpAddr>) {
+        self.apply_updates();
+        match datagram.first() {
+            Some(b'R') => self.receive_released(datagram, source, at),
+            _ => {
+                if let Some(response) = mtu_probe::reply_to(datagram, self.instance) {
+                    let _ = self.socket_at(at).send_to(&response, source);
+                    return;
+                }
+                self.receive_authenticated(datagram, source);
+            }
+        }
+    }
+
+    fn receive_authenticated(&mut self, bytes: &[u8], source: SocketAddr) {
+        let envelope = Envelope::parse(bytes);
+        let Ok(Datagram { cluster_instance, from, message, beat, single_network }) = decode_datagram(envelope.datagram)
+        else {
+            return;
+        };
+        let is_authentic =
+            cluster_instance == self.instance && from != self.me && self.authenticator.verify(from, &envelope);
+        if !is_authentic || self.dedup.is_duplicate(from, source, bytes) {
+            return;
+        }
+        if message.is_some() {
+            self.record_contact(from);
+        }
+        if let Some(Message::Renewals(renewals)) = &message {
+            renewals.iter().for_each(|(node, _)| self.record_contact(*node));
+        }
+        if let Some(Message::Heartbeat(heartbeat)) = &message
+            && self.machine.contacts().contains_key(&from)
+            && self.clone_detector.has_two_incarnations(from, heartbeat)
+        {
+            self.events.send(Event::SplitBrain(SplitBrain::TwoIncarnations(from)));
+        }
+        self.path_selector.record(from, source, single_network);
+        // The log believes no node that may be another one, whatever the functional level.
+        if let Some(beat) = beat.filter(|_| envelope.has_tag() && self.authenticator.has_key_for(from))
+            && let Some(request) = self.shared.beats.receive(beat)
+        {
+            self.events.input(node::Input::Message(request));
+        }
+        if let Some(message) = message {
+            self.handle(Input::Received { from, message });
+        }
+    }
+
+    /// Only of nodes that the state names: any machine may send a datagram with any number.
+    fn record_contact(&self, from: NodeId) {
+        if self.shared.mailbox.lock().expect("no thread panics with it").routes.contains_key(&from) {
+            let mut seen = self.shared.contacts.last_seen.lock().expect("no thread panics with it");
+            seen.insert(from, boot_time());
+        }
+    }
+
+    /// A host's last word counts only with the signature of the incarnation it speaks of (leases 9).
+    fn receive_released(&mut self, datagram: &[u8], from: SocketAddr, at: Option<IpAddr>) {
+        let verdict = {
+            let mailbox = self.shared.mailbox.lock().expect("no thread panics with it");
+            self.verifier.check(datagram, &mailbox.release_keys)
+        };
+        match verdict {
+            ReleaseVerdict::Valid(released) => {
+                let node = released.node;
+                self.handle(Input::Received { from: node, message: Message::Released(released) });
+            }
+            ReleaseVerdict::AlreadyApplied(acknowledgement) => drop(self.socket_at(at).send_to(&acknowledgement, from)),
+            ReleaseVerdict::Invalid => tracing::debug!(%from, "a release that cannot be believed was dropped"),
+        }
+    }
+
+    fn handle(&mut self, input: Input) {
+        let mut outputs = std::mem::take(&mut self.outputs);
+        self.machine.handle(boot_time(), input, &mut outputs);
+        for output in outputs.drain(..) {
+            self.execute(output);
+        }
+        self.outputs = outputs;
+    }
+
+    fn execute(&mut self, output: Output) {
+        match output {
+            Output::Send { to, message, over } => self.send(to, Some(message), over),
+            Output::Lease { until, index } => {
+                let before = BootTime(self.shared.contacts.lease_until.swap(until.0, Ordering::Relaxed));
+                if before > BootTime(0) {
+                    LEASE_MARGINS.observe(Duration::from_nanos(before.since_ns(boot_time())));
+                }
+                self.renew_host(until);
+                self.events.input(node::Input::Lease { until, index });
+            }
+            Output::CutLease { until } => self.events.send(Event::CutLease(until)),
+            Output::LeaseEnded => self.events.input(node::Input::LeaseEnded),
+            Output::ProposeDown { term, node, incarnation, restarted } => {
+                let seen = self.shared.contacts.last_seen(node);
+                let silent_ms = seen.map_or(0, |seen| boot_time().since_ns(seen) / 1_000_000);
+                let silent_ms = u32::try_from(silent_ms).unwrap_or(u32::MAX);
+                self.events.input(node::Input::ProposeDown { silent_ms, term, node, incarnation, restarted });
+            }
+            Output::Unresponsive(voters) => self.events.input(node::Input::Unresponsive(voters)),
+            Output::ProposeReleased(released) => self.events.input(node::Input::ProposeReleased(released)),
+        }
+    }
+
+    fn socket_at(&self, address: Option<IpAddr>) -> &UdpSocket {
+        address.and_then(|address| self.extra_sockets.get(&address)).map_or(&self.socket, |socket| socket)
+    }
+
+    /// With the heartbeat of the log that waits, if there is one.
+    fn send(&mut self, to: NodeId, message: Option<Message>, over: PathPolicy) {
+        // A node that cannot verify that it is this node's does not take it.
+        let beat = self.shared.beats.take(to).filter(|_| self.authenticator.has_key_for(to));
+        let routes = self.shared.mailbox.lock().expect("no thread panics with it").routes.get(&to).cloned();
+        let Some(all) = routes else { return };
+        let routes = self.path_selector.choose(to, over, &all);
+        let single_network = routes.len() < all.len();
+        let datagram = Datagram { cluster_instance: self.instance, from: self.me, message, beat, single_network };
+        let Some(bytes) = encode_datagram(&datagram) else { return };
+        let bytes = self.authenticator.sign(to, bytes);
+        for &UdpRoute { from, to: address } in routes {
+            match self.socket_at(from).send_to(&bytes, address) {
+                Ok(_) => drop(self.unsendable.remove(&address)),
+                // A datagram that cannot be sent is a datagram lost; a full buffer is no error.
+                Err(error) if error.kind() == ErrorKind::WouldBlock => {}
+                Err(error) if self.unsendable.insert(address) => {
+                    tracing::warn!(node = %to, %address, %error, "heartbeats cannot be sent");
+                }
+                Err(_) => {}
+            }
+        }
+    }
+
+    fn renew_host(&self, until: BootTime) {
+        let mut mailbox = self.shared.mailbox.lock().expect("no thread panics with it");
+        if mailbox.lease_sender.as_ref().is_some_and(|sender| sender.send(until).is_err()) {
+            // The host is gone; the thread that waits for its end starts another.
+            mailbox.lease_sender = None;
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! Detects two copies of a node from their heartbeats, and reports a split brain as a health fault.
+
+use crate::event_loop::EventLoop;
+use cluster_state::command::{ClusterCommand, Command};
+use membership::message::Heartbeat;
+use model::{Incarnation, NodeId};
+use node::quorum::split_brain::SplitBrain;
+use node::{Input, Now};
+use std::collections::BTreeMap;
+
+/// So often two lives have to speak in turn. A few heartbeats of a life that has ended may still be on their way.
+const ALTERNATIONS_MIN: u32 = 8;
+
+/// The two latest lives of each node, from their heartbeats.
+#[derive(Default)]
+pub struct CloneDetector(BTreeMap<NodeId, SeenIncarnations>);
+
+struct SeenIncarnations {
+    /// Each with the highest number of its heartbeats.
+    latest: (Incarnation, u64),
+    other: Option<(Incarnation, u64)>,
+    alternations: u32,
+}
+
+impl CloneDetector {
+    /// Whether the node has two lives; true again and again while that lasts. A heartbeat that is repeated counts for nothing.
+    pub fn has_two_incarnations(&mut self, node: NodeId, heartbeat: &Heartbeat) -> bool {
+        let sender @ (incarnation, number) = (heartbeat.incarnation, heartbeat.number);
+        let seen = self.0.entry(node).or_insert(SeenIncarnations { latest: sender, other: None, alternations: 0 });
+        if seen.latest.0 == incarnation {
+            seen.latest.1 = seen.latest.1.max(number);
+            return false;
+        }
+        let alternations = match seen.other.filter(|(other, _)| *other == incarnation) {
+            Some((_, highest)) if number <= highest => return false,
+            Some(_) => seen.alternations + 1,
+            None => 0,
+        };
+        *seen = SeenIncarnations {
+            latest: sender,
+            other: Some(seen.latest),
+            alternations: alternations % ALTERNATIONS_MIN,
+        };
+        alternations == ALTERNATIONS_MIN
+    }
+}
+
+impl EventLoop {
+    pub(crate) fn report_split_brain(&mut self, now: Now, split_brain: SplitBrain) {
+        if let Some(fault) = split_brain.health_fault(self.node.state()) {
+            tracing::error!("{}", fault.description);
+            self.node.handle(now, Input::Proposal(Command::Cluster(ClusterCommand::AddHealthFault(fault)).into()));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::BootTime;
+
+    /// Heartbeats of one node, as incarnation and number.
+    fn has_two_incarnations(heartbeats: impl IntoIterator<Item = (u64, u64)>) -> bool {
+        let mut detector = CloneDetector::default();
+        heartbeats.into_iter().any(|(sender, number)| {
+            let heartbeat =
+                Heartbeat { incarnation: Incarnation(sender), number, sent: BootTime(0), term: 1, left: None };
+            detector.has_two_incarnations(NodeId(2), &heartbeat)
+        })
+    }
+
+    #[test]
+    fn only_two_live_incarnations_are_a_split_brain() {
+        assert!(has_two_incarnations((1..20).flat_map(|number| [(1, 500 + number), (2, number)])));
+        assert!(!has_two_incarnations((1..20).flat_map(|sender| [(sender, 1), (sender, 2)])), "it restarts");
+        assert!(!has_two_incarnations([(1, 5), (2, 1), (1, 6), (2, 2), (1, 7), (2, 3), (2, 4)]), "some were late");
+        assert!(!has_two_incarnations((1..20).flat_map(|number| [(1, 500), (2, number)])), "one is replayed");
+    }
+}

@@ -1,0 +1,552 @@
+//! The service's side of the resource host: starts it, speaks with it, and replaces one that died.
+
+pub(crate) mod controls;
+pub(crate) mod descriptions;
+pub(crate) mod resource_log;
+
+use crate::heartbeat::Heartbeats;
+use crate::peers::Peers;
+use crate::runtime::event::{Event, EventSender};
+use crate::runtime::log_writer::spawn_thread;
+use bytes::Bytes;
+use cluster_state::State;
+use controls::HostControls;
+use descriptions::DescriptionSender;
+use host_proto::host as wire;
+use host_proto::start_to_wire;
+use model::{BootTime, Incarnation, NodeId, ResourceId, Win32Code};
+use node::{HostCommand, HostEvent, Input};
+use resource_host::launch::{Launched, LeaseSender, launch};
+use resource_host::released;
+use resource_host::wire::{FrameReader, encode_frame};
+use resource_log::ResourceLogs;
+use resource_types::Start;
+use rustix::process::{Pid, WaitOptions, waitpid};
+use std::io::Result;
+use std::os::fd::{AsFd, BorrowedFd};
+use std::os::unix::net::UnixStream;
+use std::path::PathBuf;
+use std::process::Child;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
+use std::time::Duration;
+use tokio::io::AsyncWriteExt;
+use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::runtime::Handle;
+use tokio::sync::{mpsc, oneshot};
+use wire::from_host::Message as FromHost;
+use wire::to_host::Message as ToHost;
+
+/// How long it may take until nothing is read or written any more; both are waiting tasks.
+const PAUSE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// What a host is told of its service; the same for every host of one life of the service.
+#[derive(Clone)]
+pub struct HostSettings {
+    pub node: NodeId,
+    pub node_name: String,
+    pub cluster_name: String,
+    pub incarnation: Incarnation,
+    pub release_seed: [u8; 32],
+    pub state_dir: PathBuf,
+    pub socket: PathBuf,
+    pub logs: ResourceLogs,
+    pub controls: HostControls,
+    pub descriptions: DescriptionSender,
+}
+
+/// Process id of the present host, for status displays; 0 while there is none.
+#[derive(Clone, Default)]
+pub struct HostPid(Arc<AtomicU32>);
+
+impl HostPid {
+    pub fn get(&self) -> u32 {
+        self.0.load(Ordering::Relaxed)
+    }
+}
+
+/// A host that a predecessor has left, with everything that is known of it.
+pub struct RunningHost {
+    pub pid: u32,
+    pub protocol: u32,
+    pub socket: UnixStream,
+    pub lease: LeaseSender,
+    pub peers: Vec<String>,
+    /// Read from the socket and not understood yet.
+    pub unread: Bytes,
+}
+
+/// The connections to the present host, once more, for the next program.
+struct Connection {
+    socket: UnixStream,
+    lease: LeaseSender,
+    pause: mpsc::UnboundedSender<PauseReading>,
+}
+
+/// Nothing is read until `resume` is dropped; `said` gets what was read and not understood.
+struct PauseReading {
+    reply: std::sync::mpsc::Sender<Bytes>,
+    resume: oneshot::Receiver<()>,
+}
+
+/// Nothing that the host says is read, until [`Host::resume`].
+pub struct PausedHost {
+    socket: UnixStream,
+    lease: LeaseSender,
+    unread: Bytes,
+    resume: oneshot::Sender<()>,
+}
+
+impl PausedHost {
+    pub fn socket(&self) -> BorrowedFd<'_> {
+        self.socket.as_fd()
+    }
+
+    pub fn lease(&self) -> BorrowedFd<'_> {
+        self.lease.as_fd()
+    }
+
+    pub fn unread(&self) -> &[u8] {
+        &self.unread
+    }
+}
+
+/// To be written to the host, in order.
+enum Outgoing {
+    Frame(Bytes),
+    /// Everything before it has been written when this is dropped.
+    Flush(std::sync::mpsc::Sender<()>),
+}
+
+/// Whose end is waited for.
+enum HostProcess {
+    Started(Child),
+    /// A child of this process all the same.
+    Inherited(u32),
+}
+
+pub struct Host {
+    settings: HostSettings,
+    events: EventSender,
+    runtime: Handle,
+    frames: Option<mpsc::UnboundedSender<Outgoing>>,
+    connection: Option<Connection>,
+    pid: HostPid,
+    /// Of the protocol, as the present host speaks it.
+    protocol: Arc<AtomicU32>,
+    /// The present host has said that it starts nothing any more.
+    finished: Arc<AtomicBool>,
+    /// The service has closed the connection, so the host's end is no news.
+    is_closed: Arc<AtomicBool>,
+    peers: Vec<String>,
+    /// Where names are registered; `None` while it is not known.
+    name_server: Option<wire::NameServer>,
+    /// The present host is one of an earlier release.
+    is_older: bool,
+}
+
+impl Host {
+    pub fn start(
+        settings: HostSettings,
+        peers: &Peers,
+        heartbeats: &Heartbeats,
+        events: EventSender,
+        runtime: Handle,
+    ) -> Result<Host> {
+        let mut host = Host::unconnected(settings, heartbeat_addresses(peers), events, runtime);
+        host.restart(heartbeats)?;
+        Ok(host)
+    }
+
+    /// Goes on with a host that runs: nothing is said to it.
+    pub fn adopt(
+        settings: HostSettings,
+        running: RunningHost,
+        heartbeats: &Heartbeats,
+        events: EventSender,
+        runtime: Handle,
+    ) -> Result<Host> {
+        let RunningHost { pid, protocol, socket, lease, peers, unread } = running;
+        let mut host = Host::unconnected(settings, peers, events, runtime);
+        (host.protocol, host.is_older) = (Arc::new(AtomicU32::new(protocol)), is_first_release(pid));
+        host.connect(HostProcess::Inherited(pid), pid, socket, lease, unread, heartbeats)?;
+        Ok(host)
+    }
+
+    fn unconnected(settings: HostSettings, peers: Vec<String>, events: EventSender, runtime: Handle) -> Host {
+        Host {
+            settings,
+            events,
+            runtime,
+            frames: None,
+            connection: None,
+            pid: HostPid::default(),
+            protocol: Arc::default(),
+            finished: Arc::default(),
+            is_closed: Arc::default(),
+            peers,
+            name_server: None,
+            is_older: false,
+        }
+    }
+
+    pub fn node(&self) -> NodeId {
+        self.settings.node
+    }
+
+    pub fn pid(&self) -> HostPid {
+        self.pid.clone()
+    }
+
+    pub fn has_finished(&self) -> bool {
+        self.finished.load(Ordering::Acquire)
+    }
+
+    /// Starts a host in place of one that is gone with everything it ran.
+    pub fn restart(&mut self, heartbeats: &Heartbeats) -> Result<()> {
+        self.is_older = false;
+        let Launched { child, socket, lease } = launch(&self.settings.state_dir, self.settings.incarnation)?;
+        let pid = child.id();
+        crate::system::open_files_limit::restore_for_child(pid);
+        self.connect(HostProcess::Started(child), pid, socket, lease, Bytes::new(), heartbeats)?;
+        self.send_message(ToHost::Hello(self.hello()));
+        if let Some(server) = self.name_server.clone() {
+            self.send_message(ToHost::NameServer(server));
+        }
+        Ok(())
+    }
+
+    fn connect(
+        &mut self,
+        process: HostProcess,
+        pid: u32,
+        socket: UnixStream,
+        lease: LeaseSender,
+        unread: Bytes,
+        heartbeats: &Heartbeats,
+    ) -> Result<()> {
+        self.pid.0.store(pid, Ordering::Relaxed);
+        // Questions to an earlier host get no answer.
+        self.settings.controls.cancel_all();
+        let (frames, outgoing) = mpsc::unbounded_channel();
+        self.frames = Some(frames);
+        let (pause, pauses) = mpsc::unbounded_channel();
+        self.connection = Some(Connection { socket: socket.try_clone()?, lease: lease.try_clone()?, pause });
+        heartbeats.set_lease_sender(Some(lease));
+        let (read_half, write_half) = self.split(socket)?;
+        self.runtime.spawn(write_frames(write_half, outgoing));
+        let (reader_done, all_read) = std::sync::mpsc::channel();
+        let context = ReaderContext {
+            events: self.events.clone(),
+            finished: self.finished.clone(),
+            protocol: self.protocol.clone(),
+            logs: self.settings.logs.clone(),
+            controls: self.settings.controls.clone(),
+            descriptions: self.settings.descriptions.clone(),
+            _reader_done: reader_done,
+        };
+        self.runtime.spawn(read_host(FrameReader::resume(read_half, &unread), pauses, context));
+        self.watch_exit(process, all_read);
+        Ok(())
+    }
+
+    /// Leases 14: stops reading. `None` while there is no host, or it does not answer.
+    pub fn pause(&self) -> Option<PausedHost> {
+        let connection = self.connection.as_ref()?;
+        let (reply, reply_receiver) = std::sync::mpsc::channel();
+        let (resume, resume_receiver) = oneshot::channel();
+        connection.pause.send(PauseReading { reply, resume: resume_receiver }).ok()?;
+        let unread = reply_receiver.recv_timeout(PAUSE_TIMEOUT).ok()?;
+        let (socket, lease) = (connection.socket.try_clone().ok()?, connection.lease.try_clone().ok()?);
+        Some(PausedHost { socket, lease, unread, resume })
+    }
+
+    pub fn resume(&self, paused: PausedHost) {
+        // A reader that has ended needs no word.
+        drop(paused.resume);
+    }
+
+    /// Whether everything that was said to the host has been written to its socket.
+    pub fn flush(&self) -> bool {
+        let (done, wait) = std::sync::mpsc::channel();
+        let is_queued = self.frames.as_ref().is_some_and(|frames| frames.send(Outgoing::Flush(done)).is_ok());
+        // Nothing is sent: it is dropped.
+        is_queued && wait.recv_timeout(PAUSE_TIMEOUT) == Err(std::sync::mpsc::RecvTimeoutError::Disconnected)
+    }
+
+    /// A program that was to be replaced has the signals of a new one: a broken pipe must be an error again.
+    pub fn restore_signals(&self) {
+        let _on_runtime = self.runtime.enter();
+        if let Err(error) = tokio::signal::unix::signal(tokio::signal::unix::SignalKind::pipe()) {
+            tracing::error!(%error, "the signal of broken pipes cannot be taken");
+        }
+    }
+
+    /// Of the present host's protocol; 1 until it has said so.
+    pub fn protocol(&self) -> u32 {
+        self.protocol.load(Ordering::Relaxed).max(1)
+    }
+
+    pub fn peers(&self) -> &[String] {
+        &self.peers
+    }
+
+    fn split(&self, socket: UnixStream) -> Result<(OwnedReadHalf, OwnedWriteHalf)> {
+        let _on_runtime = self.runtime.enter();
+        Ok(tokio::net::UnixStream::from_std(socket)?.into_split())
+    }
+
+    /// Waits for the host's end on a thread of its own, and then until nothing of what it ran is left.
+    fn watch_exit(&self, process: HostProcess, all_read: std::sync::mpsc::Receiver<()>) {
+        let (events, pid, state_dir) = (self.events.clone(), self.pid.clone(), self.settings.state_dir.clone());
+        let (finished, is_closed) = (self.finished.clone(), self.is_closed.clone());
+        spawn_thread("host end", move || {
+            let status = process.wait();
+            pid.0.store(0, Ordering::Relaxed);
+            // Its last word may still be on its way: a host that said it is not replaced (leases 8). Nothing is sent; the error says
+            // that the reader has seen the end.
+            let _ = all_read.recv();
+            if !finished.load(Ordering::Acquire) {
+                if !is_closed.load(Ordering::Acquire) {
+                    tracing::error!(?status, "the resource host died");
+                }
+                if let Err(error) = resource_host::leftovers::clean_up(&state_dir) {
+                    // What may still run must not run twice: the lease has to end, and with it this incarnation.
+                    events.send(Event::Fatal(error.to_string()));
+                    return;
+                }
+            }
+            events.send(Event::HostExited);
+        });
+    }
+
+    pub fn send(&self, command: HostCommand, state: &State) {
+        let all_nodes_are_members = || !state.is_any_node_down();
+        self.send_message(match command {
+            HostCommand::Start(mut spec) => {
+                if self.is_older {
+                    node::upgrade::older_host::adapt(&mut spec);
+                }
+                ToHost::Start(start_to_wire(&spec))
+            }
+            HostCommand::Stop { resource, attempt } => ToHost::Stop(wire::Stop {
+                resource: id_to_wire(resource),
+                attempt: attempt.0,
+                all_nodes_are_members: all_nodes_are_members(),
+            }),
+            HostCommand::Terminate { resource, attempt } => ToHost::Terminate(wire::Terminate {
+                resource: id_to_wire(resource),
+                attempt: attempt.0,
+                all_nodes_are_members: all_nodes_are_members(),
+            }),
+            HostCommand::Maintain { resource, attempt, on } => {
+                ToHost::Maintain(wire::Maintain { resource: id_to_wire(resource), attempt: attempt.0, on })
+            }
+            // What a host of any version understands: it knows the attempt, so it starts nothing.
+            HostCommand::ChangeGroup { resource, attempt, group, epoch } => ToHost::Start(wire::Start {
+                resource: id_to_wire(resource),
+                attempt: attempt.0,
+                group: Bytes::copy_from_slice(&group.0.0),
+                epoch: epoch.0,
+                ..wire::Start::default()
+            }),
+        });
+    }
+
+    /// A host that is older than this program does not understand it, and goes on as before.
+    pub fn send_change(&self, start: &Start) {
+        self.send_message(ToHost::Change(start_to_wire(start)));
+    }
+
+    /// Everything is to be taken offline in order, for good.
+    pub fn finish(&self) {
+        self.send_message(ToHost::Finish(wire::Finish {}));
+    }
+
+    /// The host lets go of what it still runs when it sees this.
+    pub fn close(&mut self) {
+        self.is_closed.store(true, Ordering::Release);
+        self.frames = None;
+        self.connection = None;
+    }
+
+    pub fn update_peers(&mut self, peers: &Peers) {
+        let addresses = heartbeat_addresses(peers);
+        if addresses != self.peers {
+            self.peers = addresses;
+            self.send_message(ToHost::Peers(wire::Peers { addresses: self.peers.clone() }));
+        }
+    }
+
+    pub fn cut_lease(&self, until: BootTime) {
+        self.send_message(ToHost::CutLease(wire::CutLease { until_ns: until.0 }));
+    }
+
+    pub fn set_name_server(&mut self, server: wire::NameServer) {
+        self.send_message(ToHost::NameServer(server.clone()));
+        self.name_server = Some(server);
+    }
+
+    /// A host of an earlier release runs no library, and would not answer.
+    pub fn control(&self, request: wire::Control) {
+        if self.is_older {
+            let (call, code) = (request.call, Win32Code::ERROR_INVALID_FUNCTION.number());
+            return self.settings.controls.complete(wire::Controlled { call, code, ..wire::Controlled::default() });
+        }
+        self.send_message(ToHost::Control(request));
+    }
+
+    pub fn prepare_receive(&self, request: wire::Receive) {
+        if self.is_older {
+            let (code, output) = (Win32Code::ERROR_INVALID_FUNCTION.number(), "its resource host is older".into());
+            return self.settings.controls.complete(wire::Controlled { call: request.call, code, output, size: 0 });
+        }
+        self.send_message(ToHost::Receive(request));
+    }
+
+    fn send_message(&self, message: ToHost) {
+        if let Some(frames) = &self.frames {
+            // A host that has just died is replaced, and told everything again.
+            drop(frames.send(Outgoing::Frame(encode_frame(&wire::ToHost { message: Some(message) }))));
+        }
+    }
+
+    fn hello(&self) -> wire::Hello {
+        let settings = &self.settings;
+        wire::Hello {
+            node: settings.node.0,
+            node_name: settings.node_name.clone(),
+            cluster_name: settings.cluster_name.clone(),
+            incarnation: settings.incarnation.0,
+            release_seed: Bytes::copy_from_slice(&settings.release_seed),
+            peers: Some(wire::Peers { addresses: self.peers.clone() }),
+            state_dir: settings.state_dir.display().to_string(),
+            without_cgroups: false,
+            socket: settings.socket.display().to_string(),
+        }
+    }
+}
+
+fn heartbeat_addresses(peers: &Peers) -> Vec<String> {
+    peers.heartbeat_routes().values().flatten().map(|route| route.to.to_string()).collect()
+}
+
+fn id_to_wire(resource: ResourceId) -> Bytes {
+    Bytes::copy_from_slice(&resource.0.0)
+}
+
+impl HostProcess {
+    fn wait(self) -> String {
+        match self {
+            HostProcess::Started(mut child) => format!("{:?}", child.wait()),
+            HostProcess::Inherited(pid) => {
+                let pid = Pid::from_raw(pid.cast_signed());
+                // An error means that it has ended and was waited for by the predecessor.
+                format!("{:?}", rustix::io::retry_on_intr(|| waitpid(pid, WaitOptions::empty())))
+            }
+        }
+    }
+}
+
+async fn write_frames(mut socket: OwnedWriteHalf, mut outgoing: mpsc::UnboundedReceiver<Outgoing>) {
+    while let Some(next) = outgoing.recv().await {
+        match next {
+            Outgoing::Frame(frame) if socket.write_all(&frame).await.is_err() => return,
+            Outgoing::Frame(_) => {}
+            Outgoing::Flush(done) => drop(done),
+        }
+    }
+    // Dropping this half is not enough: the host is to see the end now.
+    drop(socket.shutdown().await);
+}
+
+/// Where the reader of a host passes on its messages.
+struct ReaderContext {
+    events: EventSender,
+    finished: Arc<AtomicBool>,
+    protocol: Arc<AtomicU32>,
+    logs: ResourceLogs,
+    controls: HostControls,
+    descriptions: DescriptionSender,
+    /// Dropped when the host is gone and all that it said was read.
+    _reader_done: std::sync::mpsc::Sender<()>,
+}
+
+/// Reads until the host is gone.
+async fn read_host(
+    mut frames: FrameReader<OwnedReadHalf>,
+    mut pauses: mpsc::UnboundedReceiver<PauseReading>,
+    context: ReaderContext,
+) {
+    loop {
+        let next = tokio::select! {
+            next = frames.next::<wire::FromHost>() => next,
+            Some(PauseReading { reply, resume }) = pauses.recv() => {
+                drop(reply.send(Bytes::copy_from_slice(frames.unread())));
+                // Its end is the word to go on.
+                drop(resume.await);
+                continue;
+            }
+        };
+        match next {
+            Ok(Some(wire::FromHost { message: Some(message) })) => handle_message(message, &context),
+            Ok(Some(wire::FromHost { message: None })) => {}
+            Ok(None) => return,
+            // It runs what this service would never hear of again.
+            Err(error) => {
+                let reason = format!("the resource host cannot be understood: {error}");
+                return context.events.send(Event::Fatal(reason));
+            }
+        }
+    }
+}
+
+fn handle_message(message: FromHost, context: &ReaderContext) {
+    let ReaderContext { events, finished, protocol, .. } = context;
+    match message {
+        FromHost::Ready(wire::Ready { pid, protocol: version }) => {
+            protocol.store(version, Ordering::Relaxed);
+            tracing::debug!(pid, "the resource host is ready");
+            events.input(Input::Host(HostEvent::Ready));
+        }
+        FromHost::Report(report) => match store_proto::command::report_from_wire(report) {
+            Ok(report) => events.input(Input::Host(HostEvent::Report(report))),
+            Err(error) => tracing::error!(%error, "a report of the resource host cannot be read"),
+        },
+        FromHost::Log(line) => log(&line, &context.logs),
+        FromHost::LeaseCut(cut) => events.send(Event::LeaseCut(BootTime(cut.until_ns))),
+        FromHost::Controlled(response) => context.controls.complete(response),
+        FromHost::Described(description) => context.descriptions.send(description),
+        FromHost::Finished(last) => {
+            let Some(Ok(signed)) = last.released.map(released::from_message) else {
+                return events.send(Event::Fatal("the resource host finished without a last word".into()));
+            };
+            finished.store(true, Ordering::Release);
+            events.send(Event::HostFinished(signed.released));
+        }
+    }
+}
+
+/// What resources print, and what the host says of itself.
+fn log(log: &wire::Log, logs: &ResourceLogs) {
+    let resource = log.resource.as_ref().try_into().map(|id_to_wire| ResourceId(model::Guid(id_to_wire)));
+    match (resource, wire::Stream::try_from(log.stream)) {
+        (Ok(resource), stream) => {
+            let stream = match stream {
+                Ok(wire::Stream::Stderr) => "stderr",
+                Ok(wire::Stream::Stdout) => "stdout",
+                _ => crate::host::resource_log::HOST_STREAM,
+            };
+            let (name, group) = logs.names(resource);
+            tracing::info!(resource = name, group, stream, "{}", log.line);
+            logs.record(resource, stream, &log.line);
+        }
+        (Err(_), _) => tracing::info!(from = "resource host", "{}", log.line),
+    }
+}
+
+/// Whether the host with this process ID runs a program that knows only the first functional level.
+fn is_first_release(pid: u32) -> bool {
+    let versions = resource_host::versions::query(std::path::Path::new(&format!("/proc/{pid}/exe")));
+    versions.is_ok_and(|versions| versions.levels.highest < model::Version::SECOND)
+}

@@ -1,0 +1,113 @@
+//! Forced quorum: the majority is gone for good, and this node goes on with what it has, alone. Its service does not run meanwhile.
+//!
+//! It becomes the only voter of another cluster, with the same name and a new identity. What is left of the old one never talks to it: a node
+//! that comes back is taken in again. The old log is kept beside the new one.
+
+use crate::announce_new_node;
+use crate::lifecycle::log_loss;
+use crate::settings::Settings;
+use crate::system::clock::wall_time;
+use crate::vault::{key_file, rewrap};
+use cluster_state::State;
+use model::{Guid, NodeId, Refusal, VoterId, WallTime, Win32Code};
+use raft_log::{DiskLog, LogStore, StorageError};
+use rustix::fs::{CWD, RenameFlags, renameat_with};
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+/// What came of it.
+#[derive(Clone, Debug)]
+pub struct ForcedNode {
+    pub node: String,
+    pub cluster: String,
+    /// Names of those that are to be taken in again.
+    pub others: Vec<String>,
+    /// Of the last change that this node has.
+    pub last_change: WallTime,
+    /// Where its log is as it was.
+    pub old_log: PathBuf,
+}
+
+type Failure = Box<dyn std::error::Error + Send + Sync>;
+
+/// Can be repeated after a crash at any point.
+pub fn force_quorum(settings_file: &Path) -> Result<ForcedNode, Refusal> {
+    let failed = |error: Failure| {
+        if error.downcast_ref::<StorageError>().is_some_and(|error| matches!(error, StorageError::InUse { .. })) {
+            let message = "The service of this node runs: stop it first";
+            return Refusal::new(Win32Code::ERROR_CLUSTER_NODE_UP, message).next("systemctl stop quorate");
+        }
+        let message = format!("Quorum cannot be forced: {error}");
+        Refusal::new(Win32Code::ERROR_CLUSTER_INVALID_REQUEST, message).next("quorate quorum force --help")
+    };
+    let settings = Settings::load(settings_file).map_err(|error| failed(error.into()))?;
+    force(settings_file, settings).map_err(failed)
+}
+
+fn force(settings_file: &Path, settings: Settings) -> Result<ForcedNode, Failure> {
+    let old: Guid = settings.cluster.instance.parse().map_err(|_| "cluster.instance in the settings is not a GUID")?;
+    let me = VoterId { node: NodeId(settings.node_id), storage: settings.storage };
+    let (log, new) = (log_loss::log_dir(&settings), settings.state_dir.join("log.new"));
+    let opened = DiskLog::open(&log, old, me)?;
+    let _lock = opened.lock()?;
+    let stored = match opened.load() {
+        Ok((.., stored)) => stored,
+        // An earlier try was cut off after it had exchanged the two.
+        Err(error) if new.exists() => {
+            let (.., stored) = DiskLog::open(&new, old, me)?.load().map_err(|_| error)?;
+            exchange(&log, &new)?;
+            stored
+        }
+        Err(error) => return Err(error.into()),
+    };
+    let (mut state, term) = node::quorum::forced::replay(&stored)?;
+    if !state.is_formed() || !state.has_node(me.node) {
+        return Err("the log of this node has no cluster yet".into());
+    }
+    let last_change = state.wall();
+    let instance = Guid(uuid::Uuid::new_v4().into_bytes());
+    let secret = key_file::load_or_create(&settings.state_dir)?;
+    let wraps = rewrap(&state, me.node, &secret, old, instance);
+    let forced = cluster_state::ForcedQuorum { node: me.node, instance, wraps, wall: wall_time() };
+    state.force_quorum(&forced).map_err(|refused| Refusal::from(refused).message)?;
+    let mut settings = settings;
+    settings.cluster.instance = instance.to_string();
+    settings.cluster.founding = false;
+    write_log(&new, settings_file, &settings, instance, me, &state, term)?;
+    let old_log = settings.state_dir.join(format!("log.before-{}", last_change.0));
+    exchange(&log, &new)?;
+    settings.save(settings_file)?;
+    std::fs::rename(&new, &old_log)?;
+    let nodes = state.config().nodes.values();
+    Ok(ForcedNode {
+        node: settings.node_name,
+        cluster: settings.cluster.name,
+        others: nodes.filter(|node| node.id != me.node).map(|node| node.name.clone()).collect(),
+        last_change,
+        old_log,
+    })
+}
+
+/// Both are there at any moment.
+fn exchange(one: &Path, other: &Path) -> std::io::Result<()> {
+    renameat_with(CWD, one, CWD, other, RenameFlags::EXCHANGE)?;
+    File::open(one.parent().unwrap_or(one))?.sync_all()
+}
+
+fn write_log(
+    path: &Path,
+    settings_file: &Path,
+    settings: &Settings,
+    instance: Guid,
+    me: VoterId,
+    state: &State,
+    term: u64,
+) -> Result<(), Failure> {
+    if path.exists() {
+        std::fs::remove_dir_all(path)?;
+    }
+    announce_new_node(settings_file, settings)?;
+    let log = DiskLog::open(path, instance, me)?.with_mark(log_loss::second_mark(settings_file)?);
+    let (mut writer, ..) = log.load()?;
+    Ok(writer.write(&[node::quorum::forced::sole_voter_log(me, state, term)])?)
+}

@@ -1,0 +1,564 @@
+//! One life of the service, from its settings to its end.
+
+use crate::api::{ClientApi, Router};
+use crate::event_loop::cluster_shutdown;
+use crate::event_loop::hand_over::{HandOverAssets, Inherited};
+use crate::event_loop::{EventLoop, ExitReason, LoopState};
+use crate::heartbeat::Heartbeats;
+use crate::host::controls::HostControls;
+use crate::host::descriptions::{self, DescriptionSender};
+use crate::host::resource_log::ResourceLogs;
+use crate::host::{Host, HostSettings, RunningHost};
+use crate::lifecycle::log_loss;
+use crate::lifecycle::lost_lease;
+use crate::lifecycle::setup::{self, SetupOutcome, StartOptions};
+use crate::machines::LiveMigrations;
+use crate::peers::extra_listeners::ExtraListeners;
+use crate::peers::public_keys::PeerKeys;
+use crate::peers::{Forwarder, Peers, watch_links};
+use crate::runtime::event::{Event, EventSender};
+use crate::runtime::identity::Identity;
+use crate::runtime::log_writer::LogWriter;
+use crate::runtime::published_state::{self, PublishedState};
+use crate::runtime::signals::StopRequests;
+use crate::server::peer_handler::PeerRequestHandler;
+use crate::server::{Listeners, warnings};
+use crate::settings::Settings;
+use crate::system::clock::{ZoneOffset, boot_time};
+use crate::system::logging::{self, LogFormat};
+use crate::system::open_files_limit;
+use crate::tasks::planner::{self, Planner};
+use crate::validate::ValidationCache;
+use crate::vault::{NodeSecret, Vault, key_file};
+use crate::volumes::{MissingVolumes, Volumes};
+use crate::web::{Page, Web};
+use crate::witness::{WitnessCaller, WitnessStores};
+use cluster_state::State;
+use cluster_state::command::{Entry, Form, LogCommand, NewNode};
+use cluster_state::outcome::Reply;
+use host_proto::host::Described;
+use model::{BootTime, ClusterTime, Guid, NodeId, Refusal, VoterId, WallTime, Win32Code};
+use node::timing;
+use node::{EndCause, InheritedState, Node};
+use raft_log::StorageError;
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::runtime::Runtime;
+use tokio::sync::{broadcast, mpsc};
+use transport::{LinkEvent, Links, LinksConfig, PeerService, Trust};
+
+/// EX_TEMPFAIL: this life of the service is over, and it should be started again at once.
+const EXIT_RESTART: u8 = 75;
+/// EX_CONFIG: the cluster was shut down; the service is started again only on request.
+const EXIT_SHUT_DOWN: u8 = 78;
+/// EX_NOPERM: the node is no longer part of the cluster; starting it again is of no use.
+const EXIT_EVICTED: u8 = 77;
+/// In this time every member of the cluster that can reach this node has opened a link to it: it tries again after at most a second, and an
+/// attempt takes at most another one (`transport::link`).
+const PEER_DISCOVERY_MS: u64 = 3_000;
+/// Steps of the event loop with notifications that a watcher may be behind.
+const NOTIFICATION_QUEUE_CAPACITY: usize = 4_096;
+
+type Failure = Box<dyn std::error::Error + Send + Sync>;
+
+/// Runs the service in this process until it is asked to stop, or its incarnation is over (exit status 75: start it again).
+/// Without settings it waits to be configured first. `inherited`: a life goes on that another program began.
+pub fn run(start: &StartOptions, format: LogFormat, inherited: Option<Inherited>) -> ExitCode {
+    logging::start(format);
+    match configure_and_run(start, inherited) {
+        Ok(ExitReason::Stopped) => {
+            tracing::info!("stopped");
+            ExitCode::SUCCESS
+        }
+        Ok(ExitReason::IncarnationEnded(EndCause::Evicted)) => {
+            tracing::error!(
+                "this node was evicted from the cluster; to take its machine in again: quorate node reset --force, then systemctl start \
+                 quorate, then quorate node join-code"
+            );
+            ExitCode::from(EXIT_EVICTED)
+        }
+        Ok(ExitReason::IncarnationEnded(EndCause::LogLost(loss))) => fail(&log_loss::condemn_and_explain(start, loss)),
+        Ok(ExitReason::IncarnationEnded(cause)) => {
+            tracing::warn!("this incarnation is over: {cause}; the service starts again");
+            ExitCode::from(EXIT_RESTART)
+        }
+        Ok(ExitReason::Destroyed) => match cluster_shutdown::reset_node(start) {
+            Ok(()) => {
+                tracing::warn!(
+                    "this machine is not a node any more; the service starts again, and waits to be configured"
+                );
+                ExitCode::from(EXIT_RESTART)
+            }
+            Err(refusal) => fail(&refusal.message),
+        },
+        Ok(ExitReason::ShutDown) => {
+            tracing::warn!("stopped: the cluster was shut down");
+            ExitCode::from(EXIT_SHUT_DOWN)
+        }
+        Ok(ExitReason::Fatal(reason)) => fail(&reason),
+        Err(error) => fail(&log_loss::explain_error(start, &*error)),
+    }
+}
+
+fn configure_and_run(start: &StartOptions, inherited: Option<Inherited>) -> Result<ExitReason, Failure> {
+    let stop = StopRequests::install()?;
+    if inherited.is_some() {
+        return run_incarnation(start, Settings::load(&start.settings)?, stop, inherited);
+    }
+    loop {
+        if let Some(settings) = Settings::load_if_present(&start.settings)? {
+            return run_incarnation(start, settings, stop, None);
+        }
+        let outcome = setup::run(start, &stop).map_err(|error| {
+            // Perhaps the path was only mistyped.
+            let settings = start.settings.display();
+            format!("there are no settings in {settings}, and to wait until this machine is made a node fails: {error}")
+        })?;
+        if outcome == SetupOutcome::Stopped {
+            return Ok(ExitReason::Stopped);
+        }
+    }
+}
+
+fn fail(reason: &str) -> ExitCode {
+    tracing::error!("the service cannot run: {reason}");
+    ExitCode::FAILURE
+}
+
+/// What this life is told apart from its settings.
+struct ServiceContext {
+    settings: Arc<Settings>,
+    identity: Identity,
+    me: VoterId,
+    instance: Guid,
+    form: Option<Form>,
+    page: Page,
+    ignore_persistent_state: bool,
+    /// What the core goes on from, and the last heartbeat that was sent, if another program began this life.
+    inheritance: Option<InheritedState>,
+    sent_before: u64,
+}
+
+/// What a life has before its threads start.
+struct OpenedService {
+    context: ServiceContext,
+    listeners: Listeners,
+    log: raft_log::DiskLogWriter,
+    snapshots: raft_log::DiskSnapshots,
+    node: Node,
+    /// Boot clock when the lock on the storage was had: no earlier life has promised anything later (leases C2).
+    locked_at: BootTime,
+    lock: File,
+    host: Option<RunningHost>,
+}
+
+fn run_incarnation(
+    options: &StartOptions,
+    settings: Settings,
+    stop: StopRequests,
+    inherited: Option<Inherited>,
+) -> Result<ExitReason, Failure> {
+    open_files_limit::raise();
+    if !resource_host::realtime::lock_memory() {
+        tracing::info!("memory is not locked: a lease may be lost to swapping");
+    }
+    let opened = match inherited {
+        None => open(options, settings)?,
+        Some(inherited) => resume(options, settings, inherited)?,
+    };
+    let settings = Arc::clone(&opened.context.settings);
+    let places = resource_types::volumes_directory(&settings.state_dir);
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(2)
+        .enable_all()
+        // The kernel may have to write to a shared volume before it has memory again, and these threads bring that there.
+        .on_thread_start(|| {
+            let _ = rustix::process::configure_io_flusher_behavior(true);
+        })
+        .build()?;
+    let (events, inbox) = EventSender::channel();
+    runtime.spawn(forward_stop_requests(stop.clone(), events.clone()));
+    let event_loop = start(opened, &runtime, events, stop)?;
+    let exit_reason = event_loop.run(&inbox);
+    if let Err(error) = shared_volume::abandon(&places) {
+        tracing::warn!(%error, "shared volumes are still mounted; the next life of the node ends that");
+    }
+    runtime.shutdown_timeout(Duration::from_millis(500));
+    drop(std::fs::remove_file(&settings.socket));
+    if let ExitReason::IncarnationEnded(cause) = exit_reason {
+        lost_lease::record(&settings.state_dir, cause);
+    }
+    Ok(exit_reason)
+}
+
+fn open(start: &StartOptions, settings: Settings) -> Result<OpenedService, Failure> {
+    let mut context = ServiceContext::new(settings, Identity::generate()?, &start.page)?;
+    context.ignore_persistent_state = start.ignore_persistent_state;
+    let mark = log_loss::second_mark(&start.settings)?;
+    let log = match raft_log::DiskLog::open_marked(&context.log_dir(), context.instance, context.me, mark) {
+        Err(error) if !matches!(error, StorageError::InUse { .. }) => {
+            // Without a log there is no lock: that the ports are free says that no other service of this node lives.
+            let _listeners = Listeners::bind(&context.settings, None)?;
+            if let Err(cleanup_error) = clean_up_leftovers(&context.settings) {
+                tracing::error!("{cleanup_error}");
+            }
+            return Err(error.into());
+        }
+        opened => opened?,
+    };
+    let locked_at = boot_time();
+    // With the lock, so that what it finds is not of a service that lives; and before anything that can keep this one from running.
+    clean_up_leftovers(&context.settings)?;
+    let listeners = Listeners::bind(&context.settings, None)?;
+    OpenedService::load(context, listeners, log, locked_at)
+}
+
+/// Leases 15: with the lock, the connections and the life of another program that this process was.
+fn resume(start: &StartOptions, settings: Settings, mut inherited: Inherited) -> Result<OpenedService, Failure> {
+    inherited.check(&settings)?;
+    let listeners = Listeners::bind(&settings, Some(&mut inherited))?;
+    let mut context = ServiceContext::new(settings, inherited.identity()?, &start.page)?;
+    context.inheritance = Some(inherited.inheritance()?);
+    context.sent_before = inherited.last_heartbeat();
+    let log = raft_log::DiskLog::open_with_lock(&context.log_dir(), context.instance, context.me, inherited.lock()?)?;
+    // What the predecessor acknowledged it acknowledged before this program began.
+    let locked_at = boot_time();
+    let log = log.with_mark(log_loss::second_mark(&start.settings)?);
+    let mut opened = OpenedService::load(context, listeners, log, locked_at)?;
+    opened.host = Some(inherited.host()?);
+    let before = inherited.predecessor_version();
+    tracing::info!(before, now = env!("CARGO_PKG_VERSION"), "this program goes on where another one stopped");
+    Ok(opened)
+}
+
+impl OpenedService {
+    fn load(
+        context: ServiceContext,
+        listeners: Listeners,
+        log: raft_log::DiskLog,
+        locked_at: BootTime,
+    ) -> Result<OpenedService, Failure> {
+        let lock = log.lock()?;
+        let (log, snapshots, stored) = log.load()?;
+        let node = Node::new(context.node_config(log.is_pristine()), stored)?;
+        Ok(OpenedService { context, listeners, log, snapshots, node, locked_at, lock, host: None })
+    }
+}
+
+fn start(
+    opened: OpenedService,
+    runtime: &Runtime,
+    events: EventSender,
+    stop: StopRequests,
+) -> Result<EventLoop, Failure> {
+    let OpenedService { context, listeners, log, snapshots, mut node, locked_at, lock, host } = opened;
+    let (hand_over_assets, secret) = (context.hand_over_assets(lock, &listeners, stop)?, context.secret());
+    let Listeners { udp, unix, peer, client } = listeners;
+    let mut keys = PeerKeys::new(context.me, context.instance, secret.as_ref().ok(), &context.settings);
+    let trust = keys.trust().clone();
+    let (links, link_events) = context.links(trust.clone(), runtime);
+    let forwarder = Forwarder::new(Arc::new(links));
+    let heartbeats = Heartbeats::start(udp, context.membership_config(locked_at), context.instance, events.clone())?;
+    keys.send_to_heartbeats(&heartbeats);
+    keys.update(node.state(), &heartbeats);
+    let (publisher, latest) = published_state::channel(initial_published_state(&node));
+    let (notifications, _) = broadcast::channel(NOTIFICATION_QUEUE_CAPACITY);
+    let (controls, (descriptions, described)) = (HostControls::new(events.clone()), DescriptionSender::channel());
+    let router = Router { events: events.clone(), latest, forwarder: forwarder.clone(), controls: controls.clone() };
+    let me = (context.me.node, context.settings.peer_listen);
+    let mut peers = Peers::new(me, &context.founders(), forwarder, runtime.handle().clone(), events.clone());
+    peers.update(node.state());
+    node.set_address_mismatch(peers.mismatched_address(node.state()).is_some());
+    let logs = ResourceLogs::start(&context.settings.state_dir, router.latest.clone());
+    let (host_events, handle) = (events.clone(), runtime.handle().clone());
+    let host = match (context.host_settings(logs.clone(), controls, descriptions), host) {
+        (settings, Some(running)) => Host::adopt(settings, running, &heartbeats, host_events, handle)?,
+        (settings, None) => Host::start(settings, &peers, &heartbeats, host_events, handle)?,
+    };
+    let vault = Vault::new(context.me.node, context.instance, secret.clone(), router.clone());
+    let witnesses = WitnessStores::new(vault.clone(), runtime.handle().clone());
+    let witness = WitnessCaller::new(context.me.node, witnesses.clone(), router.clone());
+    let api = ClientApi {
+        router,
+        settings: context.settings.clone(),
+        incarnation: context.identity.incarnation,
+        contacts: heartbeats.contacts(),
+        notifications: notifications.clone(),
+        host_pid: host.pid(),
+        started: locked_at,
+        hand_overs: node.hand_over_count(),
+        vault: vault.clone(),
+        witnesses,
+        logs,
+        last_validation: ValidationCache::default(),
+        foresight: Planner::default(),
+        missing_volumes: MissingVolumes::default(),
+        web: Web::new(context.page.clone(), secret.ok().as_deref(), &context.settings.node_name),
+        is_secure: true,
+    };
+    let service = context.peer_service(trust, peer_handler(&api, &heartbeats, runtime));
+    let zone = spawn_background_tasks(runtime, &context, &api, link_events, described);
+    let extra_routes = crate::server::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
+    let extra_listeners =
+        ExtraListeners::new(context.settings.peer_listen, service, extra_routes, runtime.handle().clone());
+    announce(&context, node.state());
+    Ok(EventLoop {
+        node,
+        log_writer: LogWriter::start(log, snapshots, events.clone()),
+        heartbeats,
+        peers,
+        extra_listeners,
+        keys,
+        host,
+        publisher,
+        notifications,
+        witness,
+        events,
+        hand_over_assets,
+        zone,
+        peer_address: context.settings.peer_listen,
+        tick: Duration::from_millis(timing::INITIAL_TICK_MS),
+        loop_state: LoopState::default(),
+    })
+}
+
+fn peer_handler(api: &ClientApi, heartbeats: &Heartbeats, runtime: &Runtime) -> PeerRequestHandler {
+    PeerRequestHandler {
+        api: api.clone(),
+        volumes: Volumes::start(api.clone(), runtime),
+        machines: LiveMigrations::start(api.clone(), runtime),
+        beats: heartbeats.beats(),
+    }
+}
+
+fn initial_published_state(node: &Node) -> PublishedState {
+    PublishedState { state: node.state().clone(), status: node.status().clone(), handing_over: node.is_handing_over() }
+}
+
+/// Over the machine and the links, as long as the service runs.
+fn spawn_background_tasks(
+    runtime: &Runtime,
+    context: &ServiceContext,
+    api: &ClientApi,
+    link_events: mpsc::UnboundedReceiver<LinkEvent>,
+    described: mpsc::UnboundedReceiver<Described>,
+) -> ZoneOffset {
+    let (from, router) = (context.settings.peer_listen.ip(), &api.router);
+    runtime.spawn(api.vault.clone().run());
+    runtime.spawn(crate::validate::watch(api.clone()));
+    runtime.spawn(crate::power_fencing::watch(api.clone()));
+    runtime.spawn(crate::tasks::systemd_units::watch(api.clone()));
+    runtime.spawn(descriptions::submit(api.clone(), described));
+    runtime.spawn(crate::tasks::online_changes::watch(api.clone()));
+    runtime.spawn(planner::watch(api.clone()));
+    runtime.spawn(crate::names::dns_server::watch(api.clone()));
+    runtime.spawn(crate::names::dns_cleanup::watch(api.clone()));
+    runtime.spawn(crate::names::hosts_file::watch(api.clone()));
+    runtime.spawn(crate::heartbeat::mtu_probe::watch(router.latest.clone(), context.me.node, from, context.instance));
+    runtime.spawn(crate::metrics::count_events(router.latest.clone()));
+    runtime.spawn(crate::tasks::traces::export(api.clone()));
+    runtime.spawn(crate::alerts::watch(api.clone()));
+    runtime.spawn(crate::alerts::watch_quorum(api.clone()));
+    let zone = ZoneOffset::look_up();
+    runtime.spawn(zone.clone().refresh_forever());
+    runtime.spawn(crate::event_loop::network_adapters::watch(router.events.clone()));
+    runtime.spawn(watch_links(link_events, router.events.clone()));
+    zone
+}
+
+impl ServiceContext {
+    fn new(settings: Settings, identity: Identity, page: &Page) -> Result<ServiceContext, Failure> {
+        let instance: Guid =
+            settings.cluster.instance.parse().map_err(|_| "cluster.instance in the settings is not a GUID")?;
+        let me = VoterId { node: NodeId(settings.node_id), storage: settings.storage };
+        let form = settings.cluster.founding.then(|| form(&settings, instance)).transpose()?;
+        let settings = Arc::new(settings);
+        Ok(ServiceContext {
+            settings,
+            identity,
+            me,
+            instance,
+            form,
+            page: page.clone(),
+            ignore_persistent_state: false,
+            inheritance: None,
+            sent_before: 0,
+        })
+    }
+
+    fn membership_config(&self, locked_at: BootTime) -> membership::Config {
+        let mut config = membership::Config::new(self.me.node, self.identity.incarnation, locked_at);
+        config.sent_before = self.sent_before;
+        config.lease_before = self.inheritance.as_ref().map(|inheritance| inheritance.until);
+        config
+    }
+
+    fn links(&self, trust: Arc<Trust>, runtime: &Runtime) -> (Links, mpsc::UnboundedReceiver<LinkEvent>) {
+        let _on_runtime = runtime.enter();
+        Links::new(LinksConfig { me: self.me, cluster_instance: self.instance, peers: BTreeMap::new(), trust })
+    }
+
+    fn peer_service(&self, trust: Arc<Trust>, handler: PeerRequestHandler) -> PeerService {
+        PeerService::new(self.me, self.instance, trust, Arc::new(handler))
+    }
+
+    /// Or why there is none. Nodes that know this one's keys do not believe it then.
+    fn secret(&self) -> Result<Arc<NodeSecret>, String> {
+        let secret = key_file::load_or_create(&self.settings.state_dir).map_err(|error| error.to_string());
+        if let Err(reason) = &secret {
+            tracing::error!(
+                "this node's own key cannot be used, so the others do not believe it, and nothing can be encrypted here: {reason}"
+            );
+        }
+        secret.map(Arc::new)
+    }
+
+    fn log_dir(&self) -> PathBuf {
+        log_loss::log_dir(&self.settings)
+    }
+
+    /// Kept for the next program.
+    fn hand_over_assets(
+        &self,
+        lock: File,
+        listeners: &Listeners,
+        stop: StopRequests,
+    ) -> std::io::Result<HandOverAssets> {
+        Ok(HandOverAssets {
+            me: self.me,
+            instance: self.instance,
+            incarnation: self.identity.incarnation,
+            release_seed: self.identity.release_seed,
+            lock,
+            stop,
+            client_socket: listeners.unix.try_clone()?,
+            peer_listener: listeners.peer.try_clone()?,
+            client_listener: listeners.client.as_ref().map(std::net::TcpListener::try_clone).transpose()?,
+        })
+    }
+
+    fn founders(&self) -> BTreeMap<NodeId, String> {
+        let nodes = self.settings.cluster.nodes.iter();
+        nodes.map(|node| (NodeId(node.id), node.address.clone())).collect()
+    }
+
+    fn node_config(&self, has_never_voted: bool) -> node::Config {
+        let is_successor = self.inheritance.is_some();
+        node::Config {
+            me: self.me,
+            incarnation: self.identity.incarnation,
+            release_key: self.identity.release_key.clone(),
+            version: env!("CARGO_PKG_VERSION").into(),
+            versions: model::level::SUPPORTED_VERSIONS,
+            pid: std::process::id(),
+            ignore_persistent_state: self.ignore_persistent_state,
+            lost_lease: lost_lease::take(&self.settings.state_dir),
+            form: self.form.clone(),
+            inherited: self.inheritance.clone(),
+            peer_wait_ms: if is_successor || has_never_voted { 0 } else { PEER_DISCOVERY_MS },
+            consensus: timing::consensus_config(
+                self.me,
+                node::consensus_seed(self.identity.incarnation, self.inheritance.as_ref()),
+                has_never_voted,
+            ),
+        }
+    }
+
+    fn host_settings(
+        &self,
+        logs: ResourceLogs,
+        controls: HostControls,
+        descriptions: DescriptionSender,
+    ) -> HostSettings {
+        HostSettings {
+            node: self.me.node,
+            node_name: self.settings.node_name.clone(),
+            cluster_name: self.settings.cluster.name.clone(),
+            incarnation: self.identity.incarnation,
+            release_seed: self.identity.release_seed,
+            state_dir: self.settings.state_dir.clone(),
+            socket: self.settings.socket.clone(),
+            logs,
+            controls,
+            descriptions,
+        }
+    }
+}
+
+/// What forms the cluster, the same on every founding node.
+fn form(settings: &Settings, instance: Guid) -> Result<Form, Failure> {
+    let guid = |name: &str, text: &str| -> Result<Guid, Failure> {
+        text.parse().map_err(|_| format!("cluster.{name} in the settings is not a GUID").into())
+    };
+    let cluster = &settings.cluster;
+    let nodes = cluster.nodes.iter().map(|node| NewNode {
+        id: NodeId(node.id),
+        name: node.name.clone(),
+        storage: node.storage,
+        address: node.address.clone(),
+    });
+    Ok(Form {
+        cluster_name: cluster.name.clone(),
+        instance,
+        nodes: nodes.collect(),
+        cluster_group: model::GroupId(guid("cluster_group", &cluster.cluster_group)?),
+        available_storage: model::GroupId(guid("available_storage", &cluster.available_storage)?),
+        cluster_name_resource: model::ResourceId(guid("cluster_name_resource", &cluster.cluster_name_resource)?),
+        version: model::level::SUPPORTED_VERSIONS.highest,
+    })
+}
+
+/// Whether a cluster can be formed of these settings: a refusal now, in the answer to the command.
+pub(crate) fn check_form(settings: &Settings) -> Result<(), Refusal> {
+    let invalid = |error: Failure| Refusal::new(Win32Code::ERROR_INVALID_DATA, error.to_string());
+    let instance = settings.cluster.instance.parse().map_err(|_| invalid("cluster.instance is not a GUID".into()))?;
+    let command = LogCommand::Form(form(settings, instance).map_err(invalid)?);
+    let entry = Entry {
+        time: ClusterTime(1),
+        wall: WallTime(1),
+        zone_offset_s: 0,
+        request: None,
+        request_age_ms: 0,
+        reason: None,
+        requester: None,
+        command,
+    };
+    State::empty().apply(1, &entry).reply.unwrap_or(Ok(Reply::Done)).map(|_| ())
+}
+
+/// leases 10: nothing of an earlier life is left before this one joins.
+fn clean_up_leftovers(settings: &Settings) -> Result<(), Failure> {
+    // First, because processes may wait for them.
+    shared_volume::abandon(&resource_types::volumes_directory(&settings.state_dir))?;
+    let killed = resource_host::leftovers::clean_up(&settings.state_dir)?;
+    if !killed.is_empty() {
+        tracing::warn!(processes = ?killed, "processes of an earlier life of this node were still running and were ended");
+    }
+    Ok(())
+}
+
+fn announce(context: &ServiceContext, state: &State) {
+    let settings = &context.settings;
+    for warning in warnings(settings, state) {
+        tracing::warn!("{warning}");
+    }
+    tracing::info!(
+        node = settings.node_name,
+        incarnation = %context.identity.incarnation,
+        peers = %settings.peer_listen,
+        socket = %settings.socket.display(),
+        "the service of cluster {} is up",
+        settings.cluster.name
+    );
+    crate::system::systemd_notify::ready(&format!("node {} of cluster {}", settings.node_name, settings.cluster.name));
+}
+
+async fn forward_stop_requests(mut stop: StopRequests, events: EventSender) {
+    loop {
+        events.send(Event::Stop(stop.requested().await));
+    }
+}

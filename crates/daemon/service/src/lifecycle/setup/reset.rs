@@ -1,0 +1,88 @@
+//! A machine that is no longer a node forgets that it was one, so that it can become one again.
+
+use crate::settings::Settings;
+use crate::system::clock::wall_time;
+use model::{Refusal, Win32Code};
+use std::fs::File;
+use std::io::{ErrorKind, Result};
+use std::path::{Path, PathBuf};
+
+/// What was removed.
+#[derive(Clone, Debug)]
+pub struct ResetOutcome {
+    /// The node's name, where there were settings to tell it.
+    pub node_name: Option<String>,
+    pub removed: Vec<PathBuf>,
+    /// Where a log is that the cluster goes on without: it may have what no other node has.
+    pub preserved_log: Option<PathBuf>,
+}
+
+/// Ends what earlier lives of the node left running here, and removes its settings and its state: those that the settings name, or the
+/// given one. Refused while the node's service runs. Settings go first: state without settings is refused to a new node, settings
+/// without state would be a voter that has forgotten what it acknowledged.
+pub fn reset(settings_file: &Path, state_dir: &Path) -> std::result::Result<ResetOutcome, Refusal> {
+    let settings = Settings::load_if_present(settings_file).map_err(|error| {
+        Refusal::new(Win32Code::ERROR_INVALID_DATA, error.to_string()).next("quorate node reset --help")
+    })?;
+    let state_dir = settings.as_ref().map_or(state_dir, |settings| &settings.state_dir);
+    let node_name = settings.as_ref().map(|settings| settings.node_name.clone());
+    if settings.is_none() && !super::has_leftover_state(state_dir) {
+        return Ok(ResetOutcome { node_name, removed: Vec::new(), preserved_log: None });
+    }
+    let failed = |error: std::io::Error| {
+        let message = format!("This machine cannot be reset: {error}");
+        Refusal::new(Win32Code::ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP, message).next("quorate node reset --force")
+    };
+    let Some(_lock) = lock(state_dir).map_err(failed)? else {
+        let message = format!("The service of node {} runs: stop it first", node_name.as_deref().unwrap_or("?"));
+        return Err(Refusal::new(Win32Code::ERROR_CLUSTER_NODE_UP, message).next("systemctl stop quorate"));
+    };
+    resource_host::leftovers::clean_up(state_dir).map_err(|error| failed(std::io::Error::other(error)))?;
+    systemd::unbind_all(state_dir).map_err(|error| failed(std::io::Error::other(error)))?;
+    if let Some(settings) = &settings {
+        // Without the names of the cluster in it a machine can be a node of another one all the same.
+        drop(crate::names::hosts_file::forget(&settings.cluster.instance));
+    }
+    let mut removed = Vec::new();
+    // No key is wrapped for this node any more; as another one it will have another key.
+    let key = state_dir.join(crate::vault::key_file::KEY_FILE_NAME);
+    let mark = crate::lifecycle::log_loss::mark_file(settings_file);
+    let log = state_dir.join("log");
+    for path in [settings_file.to_owned(), mark, key, state_dir.join("snapshots")] {
+        if remove(&path).map_err(failed)? {
+            removed.push(path);
+        }
+    }
+    let preserved_log = raft_log::is_marked_lost(&log).then(|| state_dir.join(format!("log.before-{}", wall_time().0)));
+    match &preserved_log {
+        Some(preserved_log) => std::fs::rename(&log, preserved_log).map_err(failed)?,
+        None if remove(&log).map_err(failed)? => removed.push(log),
+        None => {}
+    }
+    Ok(ResetOutcome { node_name, removed, preserved_log })
+}
+
+/// The lock that a running service holds (`storage`); `None` when one does. Made when there is none, and removed with the log.
+fn lock(state_dir: &Path) -> Result<Option<File>> {
+    let log = state_dir.join("log");
+    std::fs::create_dir_all(&log)?;
+    let file = File::options().create(true).truncate(false).write(true).open(log.join("lock"))?;
+    match file.try_lock() {
+        Ok(()) => Ok(Some(file)),
+        Err(std::fs::TryLockError::WouldBlock) => Ok(None),
+        Err(std::fs::TryLockError::Error(error)) => Err(error),
+    }
+}
+
+/// Gone on disk too. Whether there was anything.
+fn remove(path: &Path) -> Result<bool> {
+    let removed = if path.is_dir() { std::fs::remove_dir_all(path) } else { std::fs::remove_file(path) };
+    match removed {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(false),
+        other => other?,
+    }
+    if let Some(directory) = path.parent() {
+        File::open(directory)?.sync_all()?;
+    }
+    Ok(true)
+}

@@ -1,0 +1,178 @@
+//! What a machine needs on another node to go on there: an equal QEMU, an equal processor, and the very disks that it writes to. A file by the same
+//! path is no proof, because it may be a copy. So the source puts a mark beside it, which the target has to see.
+
+use block_device::Machine;
+use resource_host::qmp::QmpConnection;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::fs::{File, canonicalize, metadata, read_to_string, remove_file};
+use std::os::unix::fs::FileTypeExt;
+use std::path::{Path, PathBuf};
+use tokio::runtime::Handle;
+use tokio::task::spawn_blocking;
+
+#[derive(Serialize, Deserialize)]
+struct Requirements {
+    version: Value,
+    accelerator: Value,
+    processor: Value,
+    disks: Vec<Disk>,
+}
+
+/// Something that the machine writes to.
+#[derive(Serialize, Deserialize)]
+struct Disk {
+    path: PathBuf,
+    /// The file beside it; or of a device, what identifies it everywhere.
+    mark: Option<String>,
+    device: Option<String>,
+}
+
+/// Removed when they are dropped.
+pub(super) struct MarkerFiles(Vec<PathBuf>);
+
+impl Drop for MarkerFiles {
+    fn drop(&mut self) {
+        let markers = std::mem::take(&mut self.0);
+        let remove = move || markers.iter().for_each(|marker| drop(remove_file(marker)));
+        // On a shared volume this waits for the very threads of the runtime.
+        match Handle::try_current() {
+            Ok(runtime) => drop(runtime.spawn_blocking(remove)),
+            Err(_) => remove(),
+        }
+    }
+}
+
+/// As text for [`check`], with the marks by which the target knows the disks.
+pub(super) async fn collect_requirements(qmp: &mut QmpConnection) -> Result<(String, MarkerFiles), String> {
+    let blocks = execute(qmp, json!({"execute": "query-block"})).await?;
+    let (version, accelerator, processor) = query_host(qmp).await?;
+    let files = writable_files(&blocks);
+    let marked = spawn_blocking(move || create_markers(files)).await.map_err(|error| error.to_string())?;
+    let (disks, markers) = marked?;
+    let requirements = Requirements { version, accelerator, processor, disks };
+    Ok((serde_json::to_string(&requirements).map_err(|error| error.to_string())?, markers))
+}
+
+/// Whether this node has it all. `options`: further ones of the machine. Who names a processor or a type of machine there answers for it.
+pub(super) async fn check(requirements: &str, options: &str, qmp: &mut QmpConnection) -> Result<(), String> {
+    let requirements: Requirements =
+        serde_json::from_str(requirements).map_err(|error| format!("what it needs cannot be read: {error}"))?;
+    let (version, accelerator, processor) = query_host(qmp).await?;
+    let has_option = |option: &str| options.split_ascii_whitespace().any(|word| word == option);
+    if requirements.version != version && !has_option("-machine") && !has_option("-M") {
+        return Err("the other node has another version of QEMU".into());
+    }
+    if requirements.accelerator != accelerator {
+        return Err("only one of the nodes has KVM".into());
+    }
+    if requirements.processor != processor && !has_option("-cpu") {
+        return Err("the other node has another processor".into());
+    }
+    let checked = spawn_blocking(move || requirements.disks.iter().try_for_each(check_same_disk)).await;
+    checked.map_err(|error| error.to_string())?
+}
+
+/// Its version without that of the package, whether it uses KVM, and all that a processor can have here.
+async fn query_host(qmp: &mut QmpConnection) -> Result<(Value, Value, Value), String> {
+    let version = execute(qmp, json!({"execute": "query-version"})).await?;
+    let accelerator = execute(qmp, json!({"execute": "query-kvm"})).await?;
+    let all = json!({"execute": "query-cpu-model-expansion", "arguments": {"type": "full", "model": {"name": "max"}}});
+    let processor = execute(qmp, all).await?;
+    let number = &version["qemu"];
+    Ok((json!([number["major"], number["minor"]]), accelerator["enabled"].clone(), processor))
+}
+
+async fn execute(qmp: &mut QmpConnection, command: Value) -> Result<Value, String> {
+    let response = qmp.execute(&command.to_string()).await?;
+    let mut response: Value =
+        serde_json::from_str(&response).map_err(|error| format!("QEMU cannot be understood: {error}"))?;
+    Ok(response["return"].take())
+}
+
+fn writable_files(blocks: &Value) -> Vec<String> {
+    let inserted = blocks.as_array().into_iter().flatten().map(|block| &block["inserted"]);
+    inserted.filter(|disk| disk["ro"] == false).filter_map(|disk| disk["file"].as_str().map(str::to_owned)).collect()
+}
+
+fn create_markers(files: Vec<String>) -> Result<(Vec<Disk>, MarkerFiles), String> {
+    let (mut disks, mut markers) = (Vec::new(), MarkerFiles(Vec::new()));
+    for file in files {
+        if file.starts_with("json:") {
+            return Err(format!("it is not certain that the other node has the same disk: {file}"));
+        }
+        // Others are on the network: nbd://, rbd:
+        if !file.starts_with('/') {
+            continue;
+        }
+        let path = PathBuf::from(file);
+        let with_path = |error: std::io::Error| format!("{}: {error}", path.display());
+        let real = canonicalize(&path).map_err(with_path)?;
+        if metadata(&real).map_err(with_path)?.file_type().is_block_device() {
+            let device = device_id(&real)
+                .ok_or_else(|| format!("{} has no id by which the other node could know it", path.display()))?;
+            disks.push(Disk { path, mark: None, device: Some(device) });
+            continue;
+        }
+        let name = format!(".quorate-{}", uuid::Uuid::new_v4());
+        let marker_path = real.with_file_name(&name);
+        File::create_new(&marker_path).map_err(|error| format!("{}: {error}", marker_path.display()))?;
+        markers.0.push(marker_path);
+        disks.push(Disk { path, mark: Some(name), device: None });
+    }
+    Ok((disks, markers))
+}
+
+fn check_same_disk(disk: &Disk) -> Result<(), String> {
+    let path = disk.path.display();
+    let real = canonicalize(&disk.path).map_err(|error| format!("the other node does not see {path}: {error}"))?;
+    let is_same = match (&disk.mark, &disk.device) {
+        (Some(marker), _) => real.with_file_name(marker).exists(),
+        (None, device) => device.is_some() && device_id(&real) == *device,
+    };
+    if is_same { Ok(()) } else { Err(format!("the other node has another {path}")) }
+}
+
+/// Of a disk or a partition as it is on every machine: by its own id, or by that of the device mapper (LVM, multipath).
+fn device_id(device: &Path) -> Option<String> {
+    let name = device.file_name()?.to_str()?;
+    let disk = Machine::default().disks().into_iter().find(|disk| disk.devices().any(|own| own == name));
+    let known = disk.filter(|disk| !disk.id.is_empty()).map(|disk| {
+        let partition = disk.partitions.iter().find(|partition| partition.name == name);
+        format!("{} {}", disk.id, partition.map_or(0, |partition| partition.number))
+    });
+    let mapped = || read_to_string(format!("/sys/class/block/{name}/dm/uuid")).ok();
+    known.or_else(mapped).filter(|id| !id.trim().is_empty())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn copy_of_a_disk_is_rejected() {
+        let (one, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let path = one.path().join("mail.img");
+        std::fs::write(&path, "disk").unwrap();
+        std::fs::write(other.path().join("mail.img"), "disk").unwrap();
+        let files = vec![path.display().to_string(), "nbd://10.0.0.1/disk".into()];
+        let (disks, markers) = create_markers(files).unwrap();
+        assert_eq!((disks.len(), check_same_disk(&disks[0])), (1, Ok(())));
+        let copy = Disk { path: other.path().join("mail.img"), mark: disks[0].mark.clone(), device: None };
+        assert!(check_same_disk(&copy).unwrap_err().contains("has another"));
+        assert!(check_same_disk(&Disk { path: "/no/such/disk".into(), ..copy }).unwrap_err().contains("does not see"));
+        drop(markers);
+        assert_eq!(std::fs::read_dir(one.path()).unwrap().count(), 1, "nothing is left beside it");
+        assert!(create_markers(vec!["json:{}".into()]).is_err());
+    }
+
+    #[test]
+    fn read_only_disks_are_ignored() {
+        let blocks = json!([
+            {"inserted": {"ro": false, "file": "/srv/mail.img"}},
+            {"inserted": {"ro": true, "file": "/srv/debian.iso"}},
+            {"device": "floppy0"},
+        ]);
+        assert_eq!(writable_files(&blocks), ["/srv/mail.img"]);
+    }
+}

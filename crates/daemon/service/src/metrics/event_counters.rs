@@ -1,0 +1,122 @@
+//! What has happened since the service was started, counted from the events of the cluster.
+
+use super::histogram::{Histogram, LONG_BUCKETS_S};
+use super::table as of;
+use super::text_format::TextEncoder;
+use crate::alerts;
+use crate::runtime::event_feed::EventFeed;
+use crate::runtime::published_state::StateReader;
+use api::alert::Topic;
+use cluster_state::State;
+use cluster_state::outcome::{Event, Level};
+use cluster_state::runtime::Phase;
+use model::message::MessageKind;
+use model::{GroupId, ResourceId};
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+/// Of this process.
+static COUNTERS: Mutex<EventCounters> = Mutex::new(EventCounters::new());
+
+/// By the ids of objects, so that they may be renamed.
+type Counts = BTreeMap<String, u64>;
+
+#[derive(Default)]
+pub struct EventCounters {
+    /// By level.
+    events: [u64; 3],
+    failovers: Counts,
+    failures: Counts,
+    restarts: Counts,
+    /// By cause and phase.
+    gaps: BTreeMap<(&'static str, &'static str), Histogram>,
+}
+
+/// As long as the service runs.
+pub async fn count_events(latest: StateReader) {
+    let mut feed = EventFeed::from_now(latest);
+    while let Some((_, events)) = feed.next().await {
+        let mut counters = COUNTERS.lock().unwrap_or_else(PoisonError::into_inner);
+        events.iter().for_each(|event| counters.record(event));
+    }
+}
+
+pub fn write_all(text: &mut TextEncoder, state: &State) {
+    COUNTERS.lock().unwrap_or_else(PoisonError::into_inner).write(text, state);
+}
+
+/// Why a group is on its way, by its first phase: a node that is lost is not asked.
+pub fn cause_of(first: Phase) -> &'static str {
+    if first == Phase::Requested { "move" } else { "node" }
+}
+
+impl EventCounters {
+    pub const fn new() -> EventCounters {
+        EventCounters {
+            events: [0; 3],
+            failovers: BTreeMap::new(),
+            failures: BTreeMap::new(),
+            restarts: BTreeMap::new(),
+            gaps: BTreeMap::new(),
+        }
+    }
+
+    pub fn record(&mut self, event: &Event) {
+        self.events[event.level as usize] += 1;
+        let mut add = |counts: fn(&mut EventCounters) -> &mut Counts| {
+            *counts(self).entry(event.subject.id.clone()).or_default() += 1
+        };
+        for topic in alerts::topics_of(event) {
+            match topic {
+                Topic::Failover => add(|counters| &mut counters.failovers),
+                Topic::ResourceFailed => add(|counters| &mut counters.failures),
+                _ => {}
+            }
+        }
+        if matches!(event.text.id(), MessageKind::ResourceIsRestarted { .. }) {
+            add(|counters| &mut counters.restarts);
+        }
+        self.record_phases(&event.phases);
+    }
+
+    /// Each phase is the time since the one before it.
+    fn record_phases(&mut self, phases: &[(Phase, u32)]) {
+        let [(first, started_ms), .., (_, online_ms)] = phases else { return };
+        let cause = cause_of(*first);
+        let mut add = |phase, ms: u32| {
+            let gap = self.gaps.entry((cause, phase)).or_insert_with(|| Histogram::new(LONG_BUCKETS_S));
+            gap.observe(Duration::from_millis(ms.into()));
+        };
+        for pair in phases.windows(2) {
+            add(pair[1].0.name(), pair[1].1.saturating_sub(pair[0].1));
+        }
+        add("total", online_ms.saturating_sub(*started_ms));
+    }
+
+    pub fn write(&self, text: &mut TextEncoder, state: &State) {
+        text.add(&of::EVENTS, |samples| {
+            for (level, name) in
+                [(Level::Information, "information"), (Level::Warning, "warning"), (Level::Error, "error")]
+            {
+                samples.add(&[name], self.events[level as usize]);
+            }
+        });
+        // What was deleted since has no name.
+        let group = |id: &str| Some(state.config().groups.get(&id.parse::<GroupId>().ok()?)?.name.clone());
+        let resource = |id: &str| Some(state.config().resources.get(&id.parse::<ResourceId>().ok()?)?.name.clone());
+        text.add(&of::FAILOVERS, |samples| {
+            let named = self.failovers.iter().filter_map(|(id, count)| Some((group(id)?, count)));
+            named.for_each(|(name, count)| samples.add(&[&name], count));
+        });
+        for (metric, counts) in [(&of::FAILURES, &self.failures), (&of::RESTARTS, &self.restarts)] {
+            text.add(metric, |samples| {
+                let named = counts.iter().filter_map(|(id, count)| Some((resource(id)?, count)));
+                named.for_each(|(name, count)| samples.add(&[&name], count));
+            });
+        }
+        text.add(&of::GAP, |samples| {
+            self.gaps.iter().for_each(|((cause, phase), gap)| samples.add_histogram(&[cause, phase], gap));
+        });
+    }
+}

@@ -1,0 +1,84 @@
+//! What deleted Network Names have in the DNS is removed there, by the leader's service, however long the name server is away.
+
+use super::dns_server;
+use crate::api::ClientApi;
+use crate::peers::new_request_id;
+use crate::runtime::published_state::StateReader;
+use ::api::keys;
+use cluster_state::State;
+use cluster_state::command::{Command, RegistryCommand};
+use dns::{DesiredRecords, Owner, Zone};
+use model::{ResourceId, Value};
+use std::time::Duration;
+use tokio::time::{sleep, timeout};
+
+/// Between two looks at a state that changes.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// After the name server has not done it.
+const RETRY_INTERVAL: Duration = Duration::from_secs(300);
+
+/// As long as the service runs.
+pub(crate) async fn watch(api: ClientApi) {
+    let mut latest = api.router.latest.clone();
+    loop {
+        let published = latest.get();
+        if published.is_led_by(api.me())
+            && let Err(why) = remove_all(&api, &published.state).await
+        {
+            tracing::warn!("names of deleted resources are still in the DNS, and it is tried again: {why}");
+            match timeout(RETRY_INTERVAL, changed_since(&mut latest, &published.state)).await {
+                Ok(false) => return,
+                _ => continue,
+            }
+        }
+        if !latest.changed().await {
+            return;
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+}
+
+/// Waits for another name server, or other names to remove; false when the service ends.
+async fn changed_since(latest: &mut StateReader, before: &State) -> bool {
+    while latest.changed().await {
+        let state = &latest.get().state;
+        if state.name_server() != before.name_server()
+            || state.hive().key(keys::DELETED_NAMES) != before.hive().key(keys::DELETED_NAMES)
+        {
+            return true;
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+    false
+}
+
+/// One that the server does not remove keeps none of the others.
+async fn remove_all(api: &ClientApi, state: &State) -> Result<(), String> {
+    let Some(key) = state.hive().key(keys::DELETED_NAMES).filter(|key| key.value_count() > 0) else { return Ok(()) };
+    // They wait until there is a server again.
+    let Some(server) = dns_server::configured(&api.vault, state)? else { return Ok(()) };
+    let zone = Zone::new(&server).map_err(|error| error.message)?;
+    let mut result = Ok(());
+    for (resource, records) in key.values() {
+        if let (Ok(id), Value::MultiSz(records)) = (resource.parse::<ResourceId>(), records)
+            // One that was restored since has its names again.
+            && !state.config().resources.contains_key(&id)
+        {
+            let done = zone.reconcile(Owner(id.0.0), &DesiredRecords::default(), records).await;
+            if let Some(error) = done.error {
+                let is_unreachable = error.is_unreachable();
+                result = result.and(Err(error.message));
+                if is_unreachable {
+                    break;
+                }
+                continue;
+            }
+            tracing::info!("removed from the DNS: {}", records.join(", "));
+        }
+        let (path, name) = (keys::DELETED_NAMES.to_owned(), resource.to_owned());
+        let forget = Command::Registry(RegistryCommand::DeleteValue { path, name, must_exist: false });
+        let forgotten = api.router.execute(new_request_id().into(), forget.into()).await;
+        forgotten.map_err(|refusal| refusal.message)?;
+    }
+    result
+}

@@ -1,0 +1,87 @@
+//! The name server that the cluster has set, with the secret of its key.
+
+use crate::api::ClientApi;
+use crate::runtime::event::Event;
+use crate::runtime::key_watcher::KeyWatcher;
+use crate::vault::Vault;
+use ::api::keys;
+use cluster_state::State;
+use dns::{Key, NameServer};
+use host_proto::host as wire;
+use model::{Version, from_hex};
+use std::time::Duration;
+use tokio::time::sleep;
+
+/// Between two looks at a state that changes.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+/// `None` where names are registered nowhere, or in /etc/hosts. An error says why the server cannot be used.
+pub(crate) fn configured(vault: &Vault, state: &State) -> Result<Option<NameServer>, String> {
+    let setting = state.name_server();
+    if setting.hosts_file || setting.address.is_empty() {
+        return Ok(None);
+    }
+    let key = if setting.key_name.is_empty() {
+        None
+    } else {
+        Some(Key {
+            name: setting.key_name,
+            algorithm: setting.key_algorithm,
+            secret: decrypt_secret(vault, state, &setting.key_secret)?,
+        })
+    };
+    Ok(Some(NameServer { address: setting.address, zone: setting.zone, key }))
+}
+
+fn decrypt_secret(vault: &Vault, state: &State, sealed: &str) -> Result<Vec<u8>, String> {
+    let owner = state.config().cluster.cluster_name_resource.ok_or("the cluster has no name resource")?;
+    let decrypted = vault.decrypt_text(state, owner, sealed);
+    let decrypted =
+        decrypted.map_err(|refusal| format!("the secret of its key cannot be read: {}", refusal.message))?;
+    from_hex(&decrypted).ok_or_else(|| "the secret of its key is not in hexadecimal digits".to_owned())
+}
+
+fn for_host(vault: &Vault, state: &State) -> wire::NameServer {
+    if state.name_server().hosts_file {
+        return wire::NameServer { hosts_file: true, ..wire::NameServer::default() };
+    }
+    match configured(vault, state) {
+        Ok(None) => wire::NameServer::default(),
+        Ok(Some(NameServer { address, zone, key })) => {
+            let key = key.unwrap_or_else(|| Key { name: String::new(), algorithm: String::new(), secret: Vec::new() });
+            wire::NameServer {
+                address,
+                zone,
+                key_name: key.name,
+                key_algorithm: key.algorithm,
+                key_secret: key.secret.into(),
+                ..wire::NameServer::default()
+            }
+        }
+        Err(problem) => wire::NameServer { problem, ..wire::NameServer::default() },
+    }
+}
+
+/// Tells the resource host of the name server, and of each change, as long as the service runs.
+pub(crate) async fn watch(api: ClientApi) {
+    let mut latest = api.router.latest.clone();
+    let mut followed = KeyWatcher::new([keys::PARAMETERS, keys::VAULT]);
+    let mut last_sent: Option<wire::NameServer> = None;
+    loop {
+        let state = &latest.get().state;
+        // This node may be able to read by now what it was not.
+        let had_problem = last_sent.as_ref().is_some_and(|server| !server.problem.is_empty());
+        // Before that level a Network Name is only held.
+        if (followed.has_changed(state) || had_problem) && state.version() >= Version::SECOND {
+            let server = for_host(&api.vault, state);
+            if last_sent.as_ref() != Some(&server) {
+                api.router.events.send(Event::NameServer(server.clone()));
+                last_sent = Some(server);
+            }
+        }
+        if !latest.changed().await {
+            return;
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+}

@@ -1,0 +1,428 @@
+//! The other nodes: where they are, and the links to them.
+
+pub(crate) mod extra_listeners;
+pub(crate) mod public_keys;
+pub(crate) mod tunnel;
+
+use crate::event_loop::EventLoop;
+use crate::heartbeat::UdpRoute;
+use crate::runtime::event::{Event, EventSender};
+use crate::runtime::key_watcher::KeyWatcher;
+use crate::runtime::log_writer::spawn_thread;
+use api::keys;
+use cluster_state::State;
+use cluster_state::command::LogCommand;
+use cluster_state::view::routes::{PrimaryAddresses, Route};
+use consensus::io::{Message, Status};
+use model::{NetInterfaceId, NodeId, Request, RequestId, VOTERS_MAX};
+use node::Input;
+use node::quorum::split_brain::SplitBrain;
+use peer_proto::forward::Forwarded;
+use peer_proto::peer::{FindWitnessReply, FindWitnessRequest, MachineFrame, VolumeFrame};
+use proto::client::{ControlResourceReply, ControlResourceRequest, DisksReply, ResourceLogLine, ResourceLogRequest};
+use proto::client::{ValidateReply, ValidateRequest, VolumesReply};
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
+use std::sync::Arc;
+use std::sync::mpsc::RecvTimeoutError;
+use std::time::Duration;
+use tokio::runtime::Handle;
+use tokio::sync::mpsc;
+use tokio_stream::wrappers::ReceiverStream;
+use transport::{Addresses, LinkEvent, Links};
+
+/// Between two lookups of the names of nodes.
+const RESOLVE_INTERVAL: Duration = Duration::from_secs(30);
+/// The kernel itself says something again after 200 ms (`tcp(7)`).
+const LINK_TIMEOUT_MIN: Duration = Duration::from_millis(250);
+/// How long a forwarded command may take: longer than it takes a leader to notice that it is none.
+const FORWARD_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The event loop's side.
+pub struct Peers {
+    me: NodeId,
+    /// Where the others found this node when its settings were written.
+    initial_address: Option<String>,
+    forwarder: Forwarder,
+    runtime: Handle,
+    /// `host:port` of each other node, as the state has it.
+    names: BTreeMap<NodeId, String>,
+    /// The nodes to which there is to be a link; `None`: to all.
+    linked: Option<BTreeSet<NodeId>>,
+    /// What those addresses are: they may be names.
+    added_at: PrimaryAddresses,
+    /// Over every network, as far as the state knows them.
+    routes: BTreeMap<NodeId, Vec<Route>>,
+    /// Where this node is to listen beside the address by which it was added.
+    extra_addresses: BTreeSet<IpAddr>,
+    watcher: KeyWatcher<3>,
+    resolver: std::sync::mpsc::Sender<BTreeMap<NodeId, String>>,
+}
+
+impl Peers {
+    pub fn new(
+        (me, my_address): (NodeId, SocketAddr),
+        founders: &BTreeMap<NodeId, String>,
+        forwarder: Forwarder,
+        runtime: Handle,
+        events: EventSender,
+    ) -> Peers {
+        let (resolver, requests) = std::sync::mpsc::channel();
+        spawn_thread("names", move || resolve_names(&requests, &events));
+        let (names, linked, routes, extra_addresses) = (BTreeMap::new(), None, BTreeMap::new(), BTreeSet::new());
+        let watcher = KeyWatcher::new([keys::NODES, keys::NETWORKS, keys::NETWORK_INTERFACES]);
+        let (initial_address, added_at) = (founders.get(&me).cloned(), BTreeMap::from([(me, my_address)]));
+        let mut peers = Peers {
+            me,
+            initial_address,
+            forwarder,
+            runtime,
+            names,
+            linked,
+            added_at,
+            routes,
+            extra_addresses,
+            watcher,
+            resolver,
+        };
+        peers.set_addresses(founders);
+        peers.update_links();
+        peers
+    }
+
+    /// Follows the nodes and networks that the state names; whether there is news. An unformed state names none: then the settings hold.
+    pub fn update(&mut self, state: &State) -> bool {
+        if !state.is_formed() || !self.watcher.has_changed(state) {
+            return false;
+        }
+        self.set_addresses(&state.node_addresses());
+        self.find_routes(state);
+        true
+    }
+
+    fn find_routes(&mut self, state: &State) {
+        self.routes = state.routes(self.me, &self.added_at);
+        self.extra_addresses = state.secondary_addresses_of(self.me, &self.added_at);
+        self.update_links();
+    }
+
+    /// Where the others look for this node, if it listens at another address.
+    pub fn mismatched_address(&self, state: &State) -> Option<SocketAddr> {
+        let known =
+            if state.is_formed() { state.node_addresses().remove(&self.me) } else { self.initial_address.clone() };
+        let (registered, listening) = (known?.parse().ok()?, self.added_at.get(&self.me)?);
+        (registered != *listening && !listening.ip().is_unspecified()).then_some(registered)
+    }
+
+    fn others(&self, addresses: &BTreeMap<NodeId, String>) -> BTreeMap<NodeId, String> {
+        addresses.iter().filter(|(node, _)| **node != self.me).map(|(node, at)| (*node, at.clone())).collect()
+    }
+
+    /// Addresses count at once, names when they are looked up: that may take long, and nodes come and go while a name service
+    /// is away. Until then a name means what it meant.
+    fn set_addresses(&mut self, addresses: &BTreeMap<NodeId, String>) {
+        let others = self.others(addresses);
+        let before = std::mem::replace(&mut self.names, others.clone());
+        self.added_at.retain(|node, _| *node == self.me || others.get(node) == before.get(node));
+        let mut unknown = BTreeMap::new();
+        for (node, at) in &others {
+            match at.parse() {
+                Ok(address) => drop(self.added_at.insert(*node, address)),
+                Err(_) => drop(unknown.insert(*node, at.clone())),
+            }
+        }
+        // The thread lives as long as this.
+        drop(self.resolver.send(unknown));
+    }
+
+    fn update_links(&self) {
+        let is_linked = |node: &NodeId| self.linked.as_ref().is_none_or(|linked| linked.contains(node));
+        let addresses = |node, at: &String| match self.routes.get(node) {
+            Some(routes) => routes.iter().map(|route| route.address.clone()).collect(),
+            None => vec![at.clone()],
+        };
+        let all: Addresses = self.names.iter().map(|(node, at)| (*node, addresses(node, at))).collect();
+        let linked = all.iter().filter(|(node, _)| is_linked(node));
+        self.forwarder.links.set_peers(linked.map(|(node, at)| (*node, at.clone())).collect(), &all);
+    }
+
+    /// Where not all vote, only those that do have links to all: the log goes by way of them, and with a link between any two nodes the work of
+    /// each would grow with their number. And who leads: a node that is behind may not know yet that its leader votes.
+    fn update_linked_nodes(&mut self, status: &Status) {
+        let voters = status.voters.nodes().chain(status.leader).map(|voter| voter.node);
+        let voters: BTreeSet<NodeId> = voters.collect();
+        let is_large = self.names.len() >= VOTERS_MAX && voters.len() >= VOTERS_MAX;
+        let linked = Some(voters).filter(|voters| is_large && !voters.contains(&self.me));
+        if self.linked != linked {
+            self.linked = linked;
+            self.update_links();
+        }
+    }
+
+    /// Takes what names mean now; whether that is news.
+    pub fn apply_resolved(&mut self, resolved: ResolvedNames, state: &State) -> bool {
+        let mut changed = false;
+        for (node, (name, address)) in resolved {
+            if self.names.get(&node) == Some(&name) {
+                changed |= self.added_at.insert(node, address) != Some(address);
+            }
+        }
+        if changed && state.is_formed() {
+            self.find_routes(state);
+        }
+        changed
+    }
+
+    /// Where the others take heartbeats: the port of their node-to-node service, over UDP, in every network.
+    pub fn heartbeat_routes(&self) -> BTreeMap<NodeId, Vec<UdpRoute>> {
+        let others = self.added_at.iter().filter(|(node, _)| **node != self.me);
+        let udp_routes = others.map(|(node, added_at)| {
+            let routes = self.routes.get(node).map_or(&[][..], Vec::as_slice);
+            let to_udp_route = |route: &Route| match route.from {
+                None => Some(UdpRoute { from: None, to: *added_at }),
+                from => Some(UdpRoute { from, to: route.address.parse().ok()? }),
+            };
+            let udp_routes: Vec<UdpRoute> = routes.iter().filter_map(to_udp_route).collect();
+            (*node, if udp_routes.is_empty() { vec![UdpRoute { from: None, to: *added_at }] } else { udp_routes })
+        });
+        udp_routes.collect()
+    }
+
+    fn has_redundant_routes(&self) -> bool {
+        self.routes.values().any(|routes| routes.len() > 1)
+    }
+
+    /// Interfaces of nodes that do not answer, although the node does over another network.
+    pub fn unreachable_interfaces(&self) -> BTreeSet<NetInterfaceId> {
+        let broken = self.forwarder.links.unreachable_addresses();
+        let routes = broken.iter().filter_map(|(node, addresses)| Some((self.routes.get(node)?, addresses)));
+        let interfaces = routes.flat_map(|(routes, addresses)| {
+            routes.iter().filter(|route| addresses.contains(&route.address)).filter_map(|route| route.interface)
+        });
+        interfaces.collect()
+    }
+
+    pub fn send(&self, message: Message) {
+        // A message with a snapshot gets a task of its own.
+        let _on_runtime = self.runtime.enter();
+        self.forwarder.links.send(message);
+    }
+
+    pub fn is_connected(&self, node: NodeId) -> bool {
+        self.forwarder.is_connected(node)
+    }
+
+    /// Whether every other node was called once, and has answered or not.
+    pub fn have_dialed_all(&self) -> bool {
+        self.forwarder.links.have_attempted_all()
+    }
+
+    /// Hands a proposal of this node's agent to the leader. If it gets lost, the agent makes it again.
+    pub fn forward_proposal(&self, leader: Option<NodeId>, command: LogCommand) {
+        let Some(leader) = leader.filter(|leader| *leader != self.me) else { return };
+        let forwarder = self.forwarder.clone();
+        self.runtime.spawn(async move {
+            forwarder.forward(leader, &new_request_id().into(), &command).await;
+        });
+    }
+}
+
+impl EventLoop {
+    /// The addresses of nodes may change while the members stay the same.
+    pub(crate) fn update_addresses(&mut self) {
+        self.peers.update_linked_nodes(self.node.status());
+        let state = self.node.state();
+        if self.peers.update(state) {
+            let has_address_mismatch = self.peers.mismatched_address(state).is_some();
+            self.node.set_address_mismatch(has_address_mismatch);
+            self.publish_routes();
+        }
+        self.update_extra_listeners();
+    }
+
+    pub(crate) fn publish_routes(&mut self) {
+        self.heartbeats.set_routes(self.peers.heartbeat_routes());
+        self.host.update_peers(&self.peers);
+    }
+
+    fn update_extra_listeners(&mut self) {
+        if self.extra_listeners.reconcile(&self.peers.extra_addresses) {
+            self.heartbeats.set_sockets(self.extra_listeners.heartbeat_sockets());
+        }
+        let half_lease = Duration::from_millis(self.loop_state.health.lease_ms / 2).max(LINK_TIMEOUT_MIN);
+        self.peers.forwarder.links.set_ack_timeout(self.peers.has_redundant_routes().then_some(half_lease));
+    }
+}
+
+/// What names of nodes mean.
+pub type ResolvedNames = BTreeMap<NodeId, (String, SocketAddr)>;
+
+/// Looks names up for as long as there are peers, and again and again, because they may come to mean something else.
+fn resolve_names(requests: &std::sync::mpsc::Receiver<BTreeMap<NodeId, String>>, events: &EventSender) {
+    let mut names = BTreeMap::new();
+    let mut failing = BTreeSet::new();
+    loop {
+        match requests.recv_timeout(RESOLVE_INTERVAL) {
+            Ok(newer) => names = requests.try_iter().last().unwrap_or(newer),
+            Err(RecvTimeoutError::Timeout) => {}
+            Err(RecvTimeoutError::Disconnected) => return,
+        }
+        let mut resolved = ResolvedNames::new();
+        for (node, name) in &names {
+            match name.to_socket_addrs().map(|mut found| found.next()) {
+                Ok(Some(address)) => {
+                    failing.remove(name);
+                    resolved.insert(*node, (name.clone(), address));
+                }
+                // Said once, until it has been found again.
+                failed if failing.insert(name.clone()) => {
+                    let reason = failed.err().map_or_else(|| "there is none".into(), |error| error.to_string());
+                    tracing::warn!(%node, name, reason, "the address of a node cannot be found");
+                }
+                _ => {}
+            }
+        }
+        if !resolved.is_empty() {
+            events.send(Event::Resolved(resolved));
+        }
+    }
+}
+
+pub(crate) fn new_request_id() -> RequestId {
+    RequestId(uuid::Uuid::new_v4().as_u128())
+}
+
+/// Brings commands to the leader; shared by all tasks.
+#[derive(Clone)]
+pub struct Forwarder {
+    links: Arc<Links>,
+}
+
+impl Forwarder {
+    pub fn new(links: Arc<Links>) -> Forwarder {
+        Forwarder { links }
+    }
+
+    pub async fn forward(&self, leader: NodeId, request: &Request, command: &LogCommand) -> Forwarded {
+        self.links.forward(leader, request, command, FORWARD_TIMEOUT).await
+    }
+
+    /// Asks the leader to hand over to another node.
+    pub async fn transfer_leadership(&self, leader: NodeId, to: NodeId) -> Forwarded {
+        self.links.transfer_leadership(leader, to, FORWARD_TIMEOUT).await
+    }
+
+    /// What the machine of another node offers to it.
+    pub async fn validate(&self, node: NodeId, request: ValidateRequest) -> Result<ValidateReply, tonic::Status> {
+        self.links.validate(node, request).await
+    }
+
+    /// What a resource has printed on another node.
+    pub async fn resource_log(
+        &self,
+        node: NodeId,
+        request: ResourceLogRequest,
+    ) -> Result<tonic::Streaming<ResourceLogLine>, tonic::Status> {
+        self.links.resource_log(node, request).await
+    }
+
+    /// Whether another node finds the record of a witness.
+    pub async fn find_witness(
+        &self,
+        node: NodeId,
+        request: FindWitnessRequest,
+    ) -> Result<FindWitnessReply, tonic::Status> {
+        self.links.find_witness(node, request).await
+    }
+
+    /// The disks that another node sees.
+    pub async fn disks(&self, node: NodeId) -> Result<DisksReply, tonic::Status> {
+        self.links.disks(node).await
+    }
+
+    /// The shared volumes as another node has them.
+    pub async fn volumes(&self, node: NodeId) -> Result<VolumesReply, tonic::Status> {
+        self.links.volumes(node).await
+    }
+
+    /// Brings what this node says to the server of a shared volume to the node that has it.
+    pub async fn tunnel_volume(
+        &self,
+        node: NodeId,
+        frames: ReceiverStream<VolumeFrame>,
+    ) -> Result<tonic::Streaming<VolumeFrame>, tonic::Status> {
+        self.links.tunnel_volume(node, frames).await
+    }
+
+    /// Brings the memory of a virtual machine to another node.
+    pub async fn tunnel_migration(
+        &self,
+        node: NodeId,
+        frames: ReceiverStream<MachineFrame>,
+    ) -> Result<tonic::Streaming<MachineFrame>, tonic::Status> {
+        self.links.tunnel_machine(node, frames).await
+    }
+
+    /// Asks the library of a resource that another node owns, or that of a type.
+    pub async fn control_resource(
+        &self,
+        node: NodeId,
+        request: ControlResourceRequest,
+    ) -> Result<ControlResourceReply, tonic::Status> {
+        self.links.control_resource(node, request).await
+    }
+
+    pub fn is_connected(&self, node: NodeId) -> bool {
+        self.links.is_up(node)
+    }
+}
+
+/// Tells the event loop what happens on the links.
+pub async fn watch_links(mut link_events: mpsc::UnboundedReceiver<LinkEvent>, events: EventSender) {
+    while let Some(event) = link_events.recv().await {
+        match event {
+            LinkEvent::Up(node) => tracing::debug!(%node, "connected"),
+            LinkEvent::Down(node) => {
+                tracing::debug!(%node, "connection lost");
+                events.input(Input::LinkDown(node));
+            }
+            LinkEvent::Evicted { by } => events.send(Event::Evicted { by }),
+            LinkEvent::KeyRejected { by } => events.input(Input::KeyMismatch { by }),
+            LinkEvent::LeftBehind { by } => events.input(Input::LeftBehind { by }),
+            LinkEvent::OtherCluster { node, forced_from } => {
+                events.send(Event::SplitBrain(SplitBrain::OtherCluster { node, forced_from }));
+            }
+            LinkEvent::SnapshotSent { to, delivered } => {
+                events.input(Input::SnapshotSent { to: to.node, arrived: delivered });
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn resolver_runs_in_background_and_follows_changes() {
+        let (names, requests) = std::sync::mpsc::channel();
+        let (events, inbox) = EventSender::channel();
+        let thread = std::thread::spawn(move || resolve_names(&requests, &events));
+        let expect = |name: &str| {
+            let request = BTreeMap::from([(NodeId(1), "no port".to_owned()), (NodeId(2), name.to_owned())]);
+            names.send(request).expect("the thread lives");
+            match inbox.recv_timeout(Duration::from_secs(30)) {
+                Ok(Event::Resolved(resolved)) => {
+                    assert_eq!(resolved.keys().copied().collect::<Vec<_>>(), [NodeId(2)]);
+                    let (found, address) = &resolved[&NodeId(2)];
+                    assert_eq!((found.as_str(), address.ip().is_loopback()), (name, true));
+                }
+                _ => panic!("{name} was not looked up"),
+            }
+        };
+        expect("localhost:7001");
+        expect("localhost:7002");
+        drop(names);
+        thread.join().expect("it ends with its peers");
+    }
+}

@@ -1,0 +1,84 @@
+//! What this node knows of the others' keys, followed as the state changes: for its links and for its heartbeats.
+
+use crate::heartbeat::Heartbeats;
+use crate::heartbeat::authentication::{Authenticator, KeyCache};
+use crate::runtime::key_watcher::KeyWatcher;
+use crate::settings::Settings;
+use crate::vault::NodeSecret;
+use api::keys;
+use cluster_state::State;
+use model::{Guid, NodeId, NodeKeys, Pass, Version, VoterId};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use tls::Credentials;
+use transport::{Keyring, Trust};
+
+type KeysByVoter = BTreeMap<VoterId, Option<NodeKeys>>;
+
+pub struct PeerKeys {
+    me: NodeId,
+    instance: Guid,
+    secret: Arc<NodeSecret>,
+    trust: Arc<Trust>,
+    /// `None` while nothing is proved or encrypted.
+    nodes: Option<KeysByVoter>,
+    passes: BTreeMap<NodeId, Pass>,
+    key_cache: KeyCache,
+    /// What the rest is read from.
+    watcher: KeyWatcher<2>,
+}
+
+impl PeerKeys {
+    /// Until there is a state, the settings hold: the client that added this machine has written the keys there. Without a secret of its own the
+    /// node has one that no other knows.
+    pub fn new(me: VoterId, instance: Guid, secret: Option<&Arc<NodeSecret>>, settings: &Settings) -> PeerKeys {
+        let secret = secret.map_or_else(|| Arc::new(NodeSecret::ephemeral()), Arc::clone);
+        let named = settings.cluster.nodes.iter();
+        let nodes: KeysByVoter =
+            named.map(|node| (VoterId { node: NodeId(node.id), storage: node.storage }, node.keys)).collect();
+        let nodes = Some(nodes).filter(|nodes| nodes.values().any(Option::is_some));
+        let name = format!("Quorate node {} of cluster {instance}", settings.node_name);
+        let credentials = Credentials::new(&secret.signing_seed(), &name);
+        let passes = BTreeMap::new();
+        let trust = Arc::new(Trust::new(credentials, secret.pass(instance), keyring(nodes.as_ref(), &passes)));
+        let watcher = KeyWatcher::new([keys::NODES, keys::VAULT]);
+        PeerKeys { me: me.node, instance, secret, trust, nodes, passes, key_cache: KeyCache::new(), watcher }
+    }
+
+    pub fn trust(&self) -> &Arc<Trust> {
+        &self.trust
+    }
+
+    /// Takes what the state says now. Asked at every tick, and nearly always nothing has changed.
+    pub fn update(&mut self, state: &State, heartbeats: &Heartbeats) {
+        if !state.is_formed() || !self.watcher.has_changed(state) {
+            return;
+        }
+        let nodes = (state.version() >= Version::SECOND).then(|| {
+            let nodes = state.config().nodes.values();
+            nodes.map(|node| (VoterId { node: node.id, storage: node.storage }, state.node_keys(node.id))).collect()
+        });
+        let passes = state.config().nodes.keys().filter_map(|node| Some((*node, state.node_pass(*node)?))).collect();
+        if (&self.nodes, &self.passes) != (&nodes, &passes) {
+            (self.nodes, self.passes) = (nodes, passes);
+            self.trust.set(keyring(self.nodes.as_ref(), &self.passes));
+            self.send_to_heartbeats(heartbeats);
+        }
+    }
+
+    pub fn send_to_heartbeats(&mut self, heartbeats: &Heartbeats) {
+        let nodes = self.nodes.iter().flatten().map(|(voter, keys)| (voter.node, *keys)).collect();
+        heartbeats.set_authenticator(Authenticator::new(
+            &self.secret,
+            self.instance,
+            self.me,
+            &nodes,
+            &mut self.key_cache,
+        ));
+    }
+}
+
+fn keyring(nodes: Option<&KeysByVoter>, passes: &BTreeMap<NodeId, Pass>) -> Keyring {
+    let signing = nodes.into_iter().flatten().map(|(voter, keys)| (*voter, keys.map(|keys| keys.signing)));
+    Keyring { nodes: signing.collect(), passes: passes.clone(), encrypted: nodes.is_some() }
+}

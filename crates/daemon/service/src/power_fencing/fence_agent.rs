@@ -1,0 +1,93 @@
+//! Runs a program of `fence-agents`, which reads its options from its standard input (FenceAgentAPI).
+
+use crate::system::subprocess::Program;
+use crate::vault::Vault;
+use cluster_state::State;
+use model::{NodeId, ResourceId, fold};
+use resource_types::{POWER_AGENT, check_power_agent};
+
+/// Exit status of `status` for a machine that is off.
+const EXIT_STATUS_OFF: i32 = 2;
+/// Options whose values are not secret.
+const PUBLIC_OPTIONS: &[&str] = &["ip", "ipaddr", "ipport", "plug", "port", "lanplus", "ssl", "ssl_insecure"];
+
+/// The program for one node, with what it reads.
+pub(super) struct FenceAgent {
+    program: String,
+    options: String,
+}
+
+pub(super) enum PowerState {
+    On,
+    Off,
+}
+
+impl FenceAgent {
+    /// `None` for a node without one.
+    pub(super) fn for_node(vault: &Vault, state: &State, node: NodeId) -> Option<Result<FenceAgent, String>> {
+        let name = &state.config().nodes.get(&node)?.name;
+        let of_type = state.config().resources.values().filter(|resource| resource.type_name == POWER_AGENT);
+        let is_for = |id: ResourceId| state.private_sz(id, "Node").is_some_and(|target| fold::equals(&target, name));
+        let resource = of_type.map(|resource| resource.id).find(|id| is_for(*id))?;
+        let text = |name: &str| state.private_sz(resource, name).unwrap_or_default();
+        let opened = vault.decrypt_text(state, resource, &text("Options"));
+        let options = opened.map_err(|refusal| format!("its options cannot be read: {}", refusal.message));
+        Some(
+            check_power_agent(&text("Agent"))
+                .and(options)
+                .map(|options| FenceAgent { program: text("Agent"), options }),
+        )
+    }
+
+    pub(super) async fn power_off(&self) -> Result<(), String> {
+        self.run("off", &[0]).await.map(drop)
+    }
+
+    pub(super) async fn status(&self) -> Result<PowerState, String> {
+        self.run("status", &[0, EXIT_STATUS_OFF])
+            .await
+            .map(|status| if status == EXIT_STATUS_OFF { PowerState::Off } else { PowerState::On })
+    }
+
+    /// Its exit status, if that is an expected one.
+    async fn run(&self, action: &str, expected: &[i32]) -> Result<i32, String> {
+        let input = format!("{}\naction={action}\n", self.options).into_bytes();
+        let output = Program { args: vec![&self.program], env: Vec::new(), input }.run_to_end().await?;
+        output.status.code().filter(|code| expected.contains(code)).ok_or_else(|| {
+            // A line that was cut may begin with the rest of a secret, which would not be recognized.
+            let complete_lines = output.stderr.split_once('\n').map_or("", |(_, complete_lines)| complete_lines);
+            let reason =
+                failure_reason(if output.is_truncated { complete_lines } else { &output.stderr }, &self.options);
+            format!("{} {action} failed ({}): {reason}", self.program, output.status)
+        })
+    }
+}
+
+/// The last error that an agent has logged, or its last line. Everybody who may read the cluster sees it, so values of options are hidden.
+fn failure_reason(errors: &str, options: &str) -> String {
+    let values = options.lines().filter_map(|line| line.split_once('='));
+    let secrets = values.filter(|(name, _)| !PUBLIC_OPTIONS.contains(&name.trim())).map(|(_, value)| value.trim());
+    let mut secrets: Vec<&str> = secrets.filter(|value| !value.is_empty()).collect();
+    // One may be a part of another.
+    secrets.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
+    let errors = secrets.iter().fold(errors.to_owned(), |errors, secret| errors.replace(secret, "***"));
+    let lines = || errors.lines().map(str::trim).filter(|line| !line.is_empty() && !line.contains("Please use '-h'"));
+    let logged = lines().filter_map(|line| Some(line.split_once("ERROR: ")?.1)).next_back();
+    model::name::truncate(logged.or_else(|| lines().next_back()).unwrap_or("it gave no reason"), 200).to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn failure_reason_is_last_error_with_secrets_masked() {
+        let errors = "2026-01-01 10:00:00,1 ERROR: Failed: 10.0.0.9 refuses admin:admin77\n\n\
+                      2026-01-01 10:00:00,2 ERROR: Please use '-h' for usage\n";
+        assert_eq!(
+            failure_reason(errors, "ip=10.0.0.9\nusername=admin\npassword=admin77"),
+            "Failed: 10.0.0.9 refuses ***:***"
+        );
+        assert_eq!(failure_reason("", ""), "it gave no reason");
+    }
+}

@@ -1,0 +1,143 @@
+//! Switches the machine of a silent node off, where a power agent is set for it, and tells the cluster once it is off (leases 23). Never needed:
+//! it only ends waits that are long, and those that otherwise an administrator ends.
+
+mod fence_agent;
+mod silence;
+
+use crate::api::{ClientApi, node_name};
+use crate::peers::new_request_id;
+use crate::system::clock::boot_time;
+use crate::validate::finding;
+use cluster_state::State;
+use cluster_state::command::{ClusterCommand, Command, MemberCommand};
+use fence_agent::{FenceAgent, PowerState};
+use model::health::HealthFault;
+use model::{BootTime, Incarnation, NodeId, Version};
+use node::Input;
+use proto::client::{Finding, Severity};
+use silence::{SILENCE_MS, SilenceTimer};
+use std::collections::BTreeMap;
+use std::time::Duration;
+use tokio::task::{JoinHandle, JoinSet};
+use tokio::time::{MissedTickBehavior, interval, timeout};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+const RETRY_INTERVAL_MS: u64 = 15_000;
+/// Agents have timeouts of their own; those for clouds wait for minutes until an instance has stopped.
+const AGENT_TIMEOUT: Duration = Duration::from_secs(600);
+/// `quorate validate` waits no longer for an agent's `status`.
+const VALIDATE_TIMEOUT: Duration = Duration::from_secs(10);
+const CHECK_NAME: &str = "power agent";
+const NEXT_COMMAND: &str = "quorate node power-agent --help";
+
+/// As long as the service runs. Only the leader does anything, and only while a majority answers it: a node that is cut off finds all others silent.
+pub async fn watch(api: ClientApi) {
+    let mut ticks = interval(POLL_INTERVAL);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut timer = SilenceTimer::new(boot_time());
+    let mut attempts: BTreeMap<NodeId, (BootTime, JoinHandle<()>)> = BTreeMap::new();
+    loop {
+        ticks.tick().await;
+        let (published, now) = (api.router.latest.get(), boot_time());
+        let state = &published.state;
+        timer.observe(now, api.contacts.quorum_confirmed(), state.members().delay_ms);
+        if state.version() < Version::SECOND || !api.is_confirmed_leader(&published) || !timer.is_awake() {
+            continue;
+        }
+        attempts.retain(|_, (started_at, task)| !task.is_finished() || now < started_at.plus_ms(RETRY_INTERVAL_MS));
+        for node in state.config().nodes.keys().copied().filter(|node| *node != api.me()) {
+            if attempts.contains_key(&node) || !needs_fencing(&api, state, node, &timer) {
+                continue;
+            }
+            let Some(agent) = FenceAgent::for_node(&api.vault, state, node) else { continue };
+            let task = tokio::spawn(fence_node(api.clone(), node, state.active_incarnation(node), agent));
+            attempts.insert(node, (now, task));
+        }
+    }
+}
+
+/// Whether a group waits for the end of what the node ran, and for long.
+fn needs_fencing(api: &ClientApi, state: &State, node: NodeId, timer: &SilenceTimer) -> bool {
+    if state.active_incarnation(node).is_none() {
+        return state.waits_for_leftovers_on(node, SILENCE_MS);
+    }
+    let is_silent = api.contacts.last_seen(node).is_some_and(|seen_at| timer.is_silent_since(seen_at));
+    // A node that hands over says nothing meanwhile.
+    is_silent && !state.members().hand_over_leases.iter().any(|(holder, ..)| *holder == node)
+}
+
+async fn fence_node(api: ClientApi, node: NodeId, incarnation: Option<Incarnation>, agent: Result<FenceAgent, String>) {
+    tracing::warn!(%node, "node {node} is silent: its power agent switches its machine off");
+    let timed_out = |_| Err(format!("the agent took longer than {} s", AGENT_TIMEOUT.as_secs()));
+    let result = timeout(AGENT_TIMEOUT, power_off_and_confirm(&api, node, agent)).await.unwrap_or_else(timed_out);
+    match &result {
+        Ok(()) => {
+            tracing::info!(%node, "the machine of node {node} is off");
+            api.router.events.input(Input::Proposal(MemberCommand::PoweredOff { node, incarnation }.into()));
+        }
+        Err(reason) => tracing::error!(%node, "the machine of node {node} was not switched off: {reason}"),
+    }
+    report(&api, node, result).await;
+}
+
+/// A failure stays a health fault until `off` has worked, or an administrator removes it: a good `status` says nothing about `off`.
+async fn report(api: &ClientApi, node: NodeId, result: Result<(), String>) {
+    let published = api.router.latest.get();
+    let name = node_name(&published.state, node);
+    let id = format!("power off of {name}");
+    let is_reported = published.state.health_faults().iter().any(|known| known.id == id);
+    let command = match (result, is_reported) {
+        (Err(reason), false) => {
+            let description = format!("The machine of {name} was not switched off: {reason}");
+            ClusterCommand::AddHealthFault(HealthFault {
+                id,
+                description,
+                provider: CHECK_NAME.into(),
+                ..HealthFault::default()
+            })
+        }
+        (Ok(()), true) => ClusterCommand::RemoveHealthFault { id },
+        _ => return,
+    };
+    // The next attempt reports what is not recorded now.
+    drop(api.router.execute(new_request_id().into(), Command::Cluster(command).into()).await);
+}
+
+async fn power_off_and_confirm(api: &ClientApi, node: NodeId, agent: Result<FenceAgent, String>) -> Result<(), String> {
+    let agent = agent?;
+    agent.power_off().await?;
+    let since = boot_time();
+    match agent.status().await? {
+        PowerState::On => Err("the agent says that the machine is still on".into()),
+        PowerState::Off if api.contacts.last_seen(node).is_some_and(|seen_at| seen_at > since) => {
+            Err(WRONG_MACHINE_MESSAGE.into())
+        }
+        PowerState::Off => Ok(()),
+    }
+}
+
+const WRONG_MACHINE_MESSAGE: &str =
+    "the agent says that the machine is off, but the node answers: the options name another machine";
+
+/// Asks each agent for the status of its machine, so that a wrong option or password is found before it matters.
+pub async fn validate(api: &ClientApi) -> Vec<Finding> {
+    let published = api.router.latest.get();
+    let state = &published.state;
+    let mut checks = JoinSet::new();
+    for node in state.config().nodes.values() {
+        let Some(agent) = FenceAgent::for_node(&api.vault, state, node.id) else { continue };
+        let (name, is_up) = (node.name.clone(), state.active_incarnation(node.id).is_some());
+        checks.spawn(async move {
+            let (severity, text) = match timeout(VALIDATE_TIMEOUT, async { agent?.status().await }).await {
+                Ok(Ok(PowerState::Off)) if is_up => (Severity::Error, WRONG_MACHINE_MESSAGE.to_owned()),
+                Ok(Ok(_)) => (Severity::Passed, "the agent reaches the machine's power switch".to_owned()),
+                Ok(Err(reason)) => (Severity::Error, reason),
+                Err(_) => (Severity::Warning, format!("no answer within {} s", VALIDATE_TIMEOUT.as_secs())),
+            };
+            finding(severity, &name, CHECK_NAME, text, if severity == Severity::Passed { "" } else { NEXT_COMMAND })
+        });
+    }
+    let mut findings = checks.join_all().await;
+    findings.sort_by(|a, b| a.node.cmp(&b.node));
+    findings
+}

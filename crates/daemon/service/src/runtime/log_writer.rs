@@ -1,0 +1,80 @@
+//! The disk threads: one makes batches durable and groups all that wait into one sync, the other encodes and saves snapshots,
+//! so that a large one holds up no write.
+
+use crate::metrics::SYNC_LATENCY;
+use crate::runtime::event::{Event, EventSender};
+use consensus::io::{Persist, Snapshot};
+use node::{Input, SnapshotTask};
+use raft_log::{LogStore, SnapshotStore};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::mpsc;
+use std::time::Instant;
+
+/// Hands batches to the writing thread and snapshot tasks to the other.
+pub struct LogWriter {
+    batches: mpsc::Sender<Persist>,
+    tasks: mpsc::Sender<SnapshotTask>,
+}
+
+impl LogWriter {
+    pub fn start(
+        log: impl LogStore + Send + 'static,
+        snapshots: impl SnapshotStore + Send + 'static,
+        events: EventSender,
+    ) -> LogWriter {
+        let (batches, queued_batches) = mpsc::channel();
+        let (tasks, queued_tasks) = mpsc::channel();
+        let log_events = events.clone();
+        spawn_thread("log", move || write_batches(log, &queued_batches, &log_events));
+        spawn_thread("snapshots", move || save_snapshots(snapshots, &queued_tasks, &events));
+        LogWriter { batches, tasks }
+    }
+
+    pub fn write(&self, batch: Persist) {
+        drop(self.batches.send(batch));
+    }
+
+    pub fn save(&self, task: SnapshotTask) {
+        drop(self.tasks.send(task));
+    }
+}
+
+/// A panic is a broken invariant, and the process ends with it: a service that went on without its disk or its lease would
+/// be there for its peers and do nothing for them. The resource host sees the end and lets go.
+pub(crate) fn spawn_thread(name: &str, run: impl FnOnce() + Send + 'static) {
+    let run_or_abort = move || {
+        if catch_unwind(AssertUnwindSafe(run)).is_err() {
+            std::process::abort();
+        }
+    };
+    let thread = std::thread::Builder::new().name(name.into()).spawn(run_or_abort);
+    thread.expect("the system can start a thread");
+}
+
+fn write_batches(mut log: impl LogStore, queued_batches: &mpsc::Receiver<Persist>, events: &EventSender) {
+    while let Ok(first) = queued_batches.recv() {
+        let mut group = vec![first];
+        group.extend(queued_batches.try_iter());
+        let started_at = Instant::now();
+        if let Err(error) = log.write(&group) {
+            events.send(Event::Fatal(error.to_string()));
+            return;
+        }
+        SYNC_LATENCY.observe(started_at.elapsed());
+        let number = group.last().map_or(0, |batch| batch.number);
+        events.input(Input::Persisted(number));
+    }
+}
+
+fn save_snapshots(mut store: impl SnapshotStore, tasks: &mpsc::Receiver<SnapshotTask>, events: &EventSender) {
+    while let Ok(task) = tasks.recv() {
+        let data = store_proto::snapshot::encode_snapshot(&task.state.to_image());
+        let snapshot = Snapshot { index: task.index, term: task.term, voters: task.voters, data };
+        drop(task.state);
+        if let Err(error) = store.save_snapshot(&snapshot) {
+            events.send(Event::Fatal(error.to_string()));
+            return;
+        }
+        events.input(Input::SnapshotTaken(snapshot));
+    }
+}

@@ -1,0 +1,11 @@
+//! Plumbing between the event loop and the service's other threads and tasks: its inbox, the published state,
+//! notifications, the disk threads and signals.
+
+pub(crate) mod event;
+pub(crate) mod event_feed;
+pub(crate) mod identity;
+pub(crate) mod key_watcher;
+pub(crate) mod log_writer;
+pub(crate) mod notifications;
+pub(crate) mod published_state;
+pub(crate) mod signals;

@@ -1,0 +1,218 @@
+//! Where the service listens, and what it serves there.
+
+pub(crate) mod peer_handler;
+
+use crate::access::local_connector::LocalConnector;
+use crate::access::{Access, AuthorizeLayer, LocalStream, MODE_OWNER_ONLY, set_mode, sync_socket_mode};
+use crate::api::{AlreadyMember, ClientApi, LocalStates, is_state_client};
+use crate::event_loop::hand_over::Inherited;
+use crate::runtime::event::{Event, EventSender};
+use crate::settings::Settings;
+use cluster_state::State;
+use model::Version;
+use proto::MESSAGE_BYTES_MAX;
+use proto::client::cluster_server::ClusterServer;
+use proto::join::joining_server::JoiningServer;
+use proto::join::setup_server::SetupServer;
+use proto::joining::JOINING_BYTES_MAX;
+use std::io::{Error, ErrorKind, Result};
+use std::net::{SocketAddr, TcpListener, UdpSocket};
+use std::os::unix::net::UnixListener;
+use std::path::Path;
+use std::time::Duration;
+use tokio::runtime::Runtime;
+use tonic::service::{LayerExt, Routes};
+use tonic::transport::Server;
+use transport::{FIRST_BYTE_TIMEOUT, LimitedStream, PeerService};
+
+/// A client of another machine that says nothing is asked whether it is there, and has as long to answer.
+const KEEPALIVE: Duration = Duration::from_secs(30);
+/// When the system has no place for another connection.
+const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
+
+/// Everything the service listens on, bound before the log is read, so that a port in use is said at once.
+pub struct Listeners {
+    pub udp: UdpSocket,
+    pub unix: UnixListener,
+    pub peer: TcpListener,
+    pub client: Option<TcpListener>,
+}
+
+impl Listeners {
+    /// Refuses to serve clients of other machines unless the settings allow it: it is in the clear.
+    /// Those of a predecessor are used on, so that no client is refused meanwhile.
+    pub fn bind(settings: &Settings, inherited: Option<&mut Inherited>) -> Result<Listeners> {
+        if let Some(address) = settings.client_listen.filter(is_non_loopback)
+            && !settings.allow_beyond_loopback
+        {
+            let reason = format!(
+                "clients of other machines reach {address}, and what they say goes there in the clear; set allow_beyond_loopback = true in \
+                 the settings to serve them all the same"
+            );
+            return Err(Error::new(ErrorKind::PermissionDenied, reason));
+        }
+        let (at, client_at) = (settings.peer_listen, settings.client_listen);
+        let (mut peer, mut udp, mut client, mut unix) = (None, None, None, None);
+        if let Some(inherited) = inherited {
+            peer = inherited.peer_listener(at);
+            udp = inherited.heartbeats(at);
+            client = client_at.and_then(|at| inherited.client_listener(at));
+            unix = inherited.client_socket(&settings.socket);
+        }
+        let peer = peer.map_or_else(|| with_address_context(at, TcpListener::bind(at)), Ok)?;
+        let udp = udp.map_or_else(|| with_address_context(at, UdpSocket::bind(at)), Ok)?;
+        let client = match (client, client_at) {
+            (None, Some(at)) => Some(with_address_context(at, TcpListener::bind(at))?),
+            (client, _) => client,
+        };
+        let unix = unix.map_or_else(|| bind_socket(&settings.socket), Ok)?;
+        peer.set_nonblocking(true)?;
+        if let Some(client) = &client {
+            client.set_nonblocking(true)?;
+        }
+        Ok(Listeners { udp, unix, peer, client })
+    }
+}
+
+/// A sentence for each thing that an administrator should know about how this service listens.
+pub fn warnings(settings: &Settings, state: &State) -> Vec<String> {
+    let clients = settings.client_listen.filter(is_non_loopback).map(|address| {
+        let all = state.config().cluster.access.is_none();
+        let may = if all {
+            "anyone who reaches it may change the cluster"
+        } else {
+            "the access list says what they may do"
+        };
+        format!("The service serves clients of other machines on {address}, in the clear, and {may}; with a token they need no port of their own: quorate access token")
+    });
+    let is_first_level = state.is_formed() && state.version() < Version::SECOND;
+    let peers = Some(settings.peer_listen).filter(|address| is_first_level && is_non_loopback(address)).map(|address| {
+        format!("The nodes speak to each other in the clear, here on {address}, until the functional level is raised: quorate cluster upgrade")
+    });
+    clients.into_iter().chain(peers).collect()
+}
+
+fn is_non_loopback(address: &SocketAddr) -> bool {
+    !address.ip().is_loopback()
+}
+
+fn with_address_context<T>(address: SocketAddr, bound: Result<T>) -> Result<T> {
+    bound.map_err(|error| Error::new(error.kind(), format!("cannot listen on {address}: {error}")))
+}
+
+/// The client API's socket, for this user only so far. One without a service is what a killed service left behind.
+pub fn bind_socket(path: &Path) -> Result<UnixListener> {
+    if let Some(directory) = path.parent() {
+        std::fs::create_dir_all(directory)
+            .map_err(|error| Error::new(error.kind(), format!("{} cannot be made: {error}", directory.display())))?;
+    }
+    if std::os::unix::net::UnixStream::connect(path).is_ok() {
+        return Err(Error::new(ErrorKind::AddrInUse, format!("another service serves {}", path.display())));
+    }
+    match std::fs::remove_file(path) {
+        Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
+        _ => {}
+    }
+    let listener = UnixListener::bind(path)
+        .map_err(|error| Error::new(error.kind(), format!("cannot listen on {}: {error}", path.display())))?;
+    set_mode(path, MODE_OWNER_ONLY)?;
+    listener.set_nonblocking(true)?;
+    Ok(listener)
+}
+
+/// Serves clients and peers until the runtime ends. Answers what is served beside the links of the peers, on each address for them.
+pub fn serve(
+    runtime: &Runtime,
+    unix: UnixListener,
+    client: Option<TcpListener>,
+    peer: TcpListener,
+    api: ClientApi,
+    peers: PeerService,
+    events: &EventSender,
+) -> Result<Routes> {
+    let _on_runtime = runtime.enter();
+    let access = Access::new(api.router.clone());
+    runtime.spawn(sync_socket_mode(api.settings.socket.clone(), api.router.latest.clone()));
+    let (connector, unix_clients) = LocalConnector::new(runtime.handle().clone());
+    runtime.spawn(accept_local(
+        tokio::net::UnixListener::from_std(unix)?,
+        connector.clone(),
+        api.local_states(),
+        access.clone(),
+    ));
+    runtime.spawn(crate::web::serve(api.clone(), connector));
+    let member = AlreadyMember { settings: api.settings.clone() };
+    let joining = JoiningServer::new(member.clone()).max_decoding_message_size(JOINING_BYTES_MAX);
+    let setup = SetupServer::new(member).max_decoding_message_size(JOINING_BYTES_MAX);
+    let api_server = |is_local| {
+        let api = ClusterServer::new(ClientApi { is_secure: is_local, ..api.clone() });
+        // A program of this machine may be stopped for any time, and its end is always noticed.
+        let keepalive = (!is_local).then_some(KEEPALIVE);
+        Server::builder()
+            .http2_keepalive_interval(keepalive)
+            .http2_keepalive_timeout(keepalive)
+            .layer(AuthorizeLayer(access.clone()))
+            .add_service(api.max_decoding_message_size(MESSAGE_BYTES_MAX).max_encoding_message_size(MESSAGE_BYTES_MAX))
+    };
+    let local = api_server(true).add_service(setup);
+    runtime.spawn(supervise(events.clone(), "the client API", local.serve_with_incoming(unix_clients)));
+    if let Some(client) = client {
+        let incoming = transport::incoming(tokio::net::TcpListener::from_std(client)?);
+        runtime.spawn(supervise(events.clone(), "the client API", api_server(false).serve_with_incoming(incoming)));
+    }
+    let peer = tokio::net::TcpListener::from_std(peer)?;
+    let remote = ClusterServer::new(api)
+        .max_decoding_message_size(MESSAGE_BYTES_MAX)
+        .max_encoding_message_size(MESSAGE_BYTES_MAX);
+    let extra_routes = Routes::new(joining).add_service(AuthorizeLayer(access).named_layer(remote));
+    runtime.spawn(supervise(
+        events.clone(),
+        "the node-to-node service",
+        transport::serve_with(peer, peers, extra_routes.clone(), std::future::pending()),
+    ));
+    Ok(extra_routes)
+}
+
+/// Hands connections to a socket to the server for gRPC. Those that ask for states without it are answered here, and those that say nothing, or
+/// are too many, are closed.
+async fn accept_local(
+    listener: tokio::net::UnixListener,
+    connector: LocalConnector,
+    states: LocalStates,
+    access: Access,
+) {
+    loop {
+        let stream = match listener.accept().await.and_then(|(stream, _)| LocalStream::new(stream)) {
+            Ok(stream) => stream,
+            Err(error) => {
+                tracing::warn!("a client cannot be taken in: {error}");
+                tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
+                continue;
+            }
+        };
+        let Some(permit) = connector.reserve_slot(&stream.principal) else { continue };
+        let (connector, states, access) = (connector.clone(), states.clone(), access.clone());
+        tokio::spawn(async move {
+            match tokio::time::timeout(FIRST_BYTE_TIMEOUT, is_state_client(&stream.stream)).await {
+                Ok(Ok(true)) => {
+                    // However it ends, it is over, and the client notices.
+                    drop(states.serve(stream, access).await);
+                    drop(permit);
+                }
+                Ok(Ok(false)) => connector.admit(LimitedStream { stream, permit }).await,
+                Ok(Err(_)) | Err(_) => {}
+            }
+        });
+    }
+}
+
+/// A server that ends by itself is a failure of the service.
+async fn supervise<E: std::fmt::Display>(
+    events: EventSender,
+    name: &'static str,
+    server: impl Future<Output = std::result::Result<(), E>>,
+) {
+    if let Err(error) = server.await {
+        events.send(Event::Fatal(format!("{name} ended: {error}")));
+    }
+}

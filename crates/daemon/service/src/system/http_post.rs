@@ -1,0 +1,103 @@
+//! Something told to a program elsewhere over HTTP.
+
+use reqwest::redirect::Policy;
+use reqwest::{Client, StatusCode};
+use std::error::Error;
+use std::sync::OnceLock;
+use std::time::Duration;
+
+const TIMEOUT: Duration = Duration::from_secs(20);
+/// Of what the other side says when it refuses.
+const BODY_CHARS_MAX: usize = 200;
+
+/// The server that is asked has to accept it: a redirect counts as a failure. A reason never has the URL in it, which may be a secret.
+pub async fn post(url: &str, headers: &[(&str, &str)], body: Vec<u8>) -> Result<(), String> {
+    let mut request = client(url)?.post(url).header("Content-Type", "application/json").body(body);
+    for (name, value) in headers {
+        request = request.header(*name, *value);
+    }
+    let response = request.send().await.map_err(|error| describe_send_error(&error.without_url()))?;
+    let status = response.status();
+    if status.is_success() {
+        return Ok(());
+    }
+    let text = response.text().await.unwrap_or_default();
+    Err(describe_status(status, &text))
+}
+
+/// One for all URLs with TLS and one for those without, which keep their connections. The second needs no CA certificates, which a minimal system
+/// lacks. A failure is not kept: they may be installed later.
+fn client(url: &str) -> Result<&'static Client, String> {
+    static WITH_TLS: OnceLock<Client> = OnceLock::new();
+    static PLAIN: OnceLock<Client> = OnceLock::new();
+    let is_plain = url.get(..5).is_some_and(|scheme| scheme.eq_ignore_ascii_case("http:"));
+    let cache = if is_plain { &PLAIN } else { &WITH_TLS };
+    if let Some(client) = cache.get() {
+        return Ok(client);
+    }
+    // A process may have chosen already.
+    #[allow(deprecated, reason = "the other one needs more tools to build")]
+    drop(rustls::crypto::ring::default_provider().install_default());
+    let agent = concat!("quorate/", env!("CARGO_PKG_VERSION"));
+    let builder = || Client::builder().timeout(TIMEOUT).redirect(Policy::none()).user_agent(agent);
+    // With the certificates wherever there are any: a proxy may need them.
+    let client =
+        builder().build().or_else(|error| if is_plain { builder().tls_certs_only([]).build() } else { Err(error) });
+    let client = client.map_err(|error| error_chain(&error))?;
+    Ok(cache.get_or_init(|| client))
+}
+
+fn describe_send_error(error: &reqwest::Error) -> String {
+    match error {
+        _ if error.is_timeout() => format!("it did not answer within {} s", TIMEOUT.as_secs()),
+        _ if error.is_connect() => format!("it cannot be reached: {}", root_cause(error)),
+        _ => error_chain(error),
+    }
+}
+
+/// What is behind all else: the layers between them only say that they have failed too.
+fn root_cause(error: &dyn Error) -> String {
+    let mut cause = error;
+    while let Some(source) = cause.source() {
+        cause = source;
+    }
+    cause.to_string()
+}
+
+fn describe_status(status: StatusCode, text: &str) -> String {
+    let text = model::name::truncate(text.trim(), BODY_CHARS_MAX);
+    if text.is_empty() { format!("it answers {status}") } else { format!("it answers {status}: {text}") }
+}
+
+/// With what is behind it, which is what helps.
+fn error_chain(error: &dyn Error) -> String {
+    let mut text = error.to_string();
+    let mut source = error.source();
+    while let Some(cause) = source {
+        let cause_text = cause.to_string();
+        if !text.contains(&cause_text) {
+            text = format!("{text}: {cause_text}");
+        }
+        source = cause.source();
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn connection_error_is_short() {
+        let address = std::net::TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr()).expect("a port");
+        let why = post(&format!("http://{address}/secret"), &[], Vec::new()).await.expect_err("there is no server");
+        assert!(why.starts_with("it cannot be reached: Connection refused"), "{why}");
+    }
+
+    #[test]
+    fn error_response_is_one_short_line() {
+        assert_eq!(describe_status(StatusCode::NOT_FOUND, " \n"), "it answers 404 Not Found");
+        let long = describe_status(StatusCode::BAD_GATEWAY, &"no\n".repeat(1_000));
+        assert!(long.starts_with("it answers 502 Bad Gateway: no\\nno") && long.chars().count() < 500, "{long}");
+    }
+}

@@ -1,0 +1,154 @@
+//! Runs a program of this machine with an input, and keeps the end of its errors.
+
+use rustix::process::{Pid, Signal, kill_process_group};
+use std::process::{ExitStatus, Stdio};
+use std::time::Duration;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::process::{Child, ChildStderr, ChildStdin, Command};
+use tokio::time::timeout;
+
+/// Of what it complains about, the end.
+const STDERR_BYTES_MAX: usize = 1_024;
+/// For what it wrote just before it ended.
+const STDERR_DRAIN_TIMEOUT: Duration = Duration::from_millis(100);
+
+pub struct Program<'a> {
+    pub args: Vec<&'a str>,
+    pub env: Vec<(&'static str, String)>,
+    pub input: Vec<u8>,
+}
+
+/// How a program has ended.
+pub struct ProgramExit {
+    pub status: ExitStatus,
+    /// The end of its standard error.
+    pub stderr: String,
+    /// The beginning of `errors` is missing, perhaps in the middle of a word.
+    pub is_truncated: bool,
+}
+
+impl Program<'_> {
+    /// Runs it with little priority, and waits for its end. Whatever is not exit status 0 is a reason.
+    pub async fn run_niced(mut self, limit: Duration) -> Result<(), String> {
+        self.args.splice(..0, ["nice", "-n", "10"]);
+        let exit = timeout(limit, self.run_to_end()).await;
+        let exit = exit.map_err(|_| format!("it took longer than {} s", limit.as_secs()))??;
+        if exit.status.success() { Ok(()) } else { Err(describe_failure(&exit)) }
+    }
+
+    /// Dropping the future kills the program, and all that it has started.
+    pub async fn run_to_end(self) -> Result<ProgramExit, String> {
+        let program = self.args.first().copied().unwrap_or_default();
+        let mut command = Command::new(program);
+        command.args(self.args.iter().skip(1)).envs(self.env).current_dir("/").process_group(0);
+        command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
+        let mut group = ProcessGroup(command.spawn().map_err(|error| format!("{program} cannot be run: {error}"))?);
+        let child = &mut group.0;
+        if let Some(pid) = child.id() {
+            crate::system::open_files_limit::restore_for_child(pid);
+        }
+        let (input, pipe, mut captured) = (child.stdin.take(), child.stderr.take(), Vec::new());
+        let writing = async {
+            write_input(input, self.input).await;
+            std::future::pending().await
+        };
+        let status = tokio::select! {
+            status = wait_and_capture(child, pipe, &mut captured) => status,
+            status = writing => status,
+        };
+        let status = status.map_err(|error| format!("what became of it is not known: {error}"))?;
+        Ok(ProgramExit {
+            status,
+            stderr: String::from_utf8_lossy(&captured).into_owned(),
+            is_truncated: captured.len() == STDERR_BYTES_MAX,
+        })
+    }
+}
+
+/// The leader of a process group, which is killed with the value unless the leader has ended.
+struct ProcessGroup(Child);
+
+impl Drop for ProcessGroup {
+    fn drop(&mut self) {
+        if let Some(group) = self.0.id().and_then(|pid| Pid::from_raw(pid.cast_signed())) {
+            // It may have ended just now.
+            let _ = kill_process_group(group, Signal::KILL);
+        }
+    }
+}
+
+/// One that does not read it says so by its status, if it matters.
+async fn write_input(input: Option<ChildStdin>, text: Vec<u8>) {
+    if let Some(mut input) = input {
+        drop(input.write_all(&text).await);
+    }
+}
+
+/// What it leaves running may hold its output open, and is not waited for.
+async fn wait_and_capture(
+    child: &mut Child,
+    pipe: Option<ChildStderr>,
+    captured: &mut Vec<u8>,
+) -> std::io::Result<ExitStatus> {
+    let Some(mut pipe) = pipe else { return child.wait().await };
+    let status = tokio::select! {
+        status = child.wait() => status,
+        () = read_tail(&mut pipe, captured) => return child.wait().await,
+    };
+    let _ = timeout(STDERR_DRAIN_TIMEOUT, read_tail(&mut pipe, captured)).await;
+    status
+}
+
+async fn read_tail(pipe: &mut ChildStderr, captured: &mut Vec<u8>) {
+    let mut chunk = [0; STDERR_BYTES_MAX];
+    while let Ok(length @ 1..) = pipe.read(&mut chunk).await {
+        captured.extend_from_slice(&chunk[..length]);
+        captured.drain(..captured.len().saturating_sub(STDERR_BYTES_MAX));
+    }
+}
+
+fn describe_failure(ProgramExit { status, stderr, .. }: &ProgramExit) -> String {
+    let last = stderr.lines().map(str::trim).rfind(|line| !line.is_empty());
+    let detail = last.map_or(String::new(), |last| format!(": {}", model::name::truncate(last, 200)));
+    match status.code() {
+        Some(code) => format!("it ended with exit status {code}{detail}"),
+        None => format!("it was killed{detail}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    async fn run(line: &str, limit: Duration) -> Result<(), String> {
+        let env = vec![("QUORATE_EVENT_TEXT", "it's Größe".to_owned())];
+        let args = vec!["/bin/sh", "-c", line];
+        Program { args, env, input: b"{\"a\":1}".to_vec() }.run_niced(limit).await
+    }
+
+    const LONG: Duration = Duration::from_secs(30);
+
+    #[tokio::test]
+    async fn program_receives_environment_and_input() {
+        let line = r#"test "$QUORATE_EVENT_TEXT" = "it's Größe" && test "$(cat)" = '{"a":1}' && test "$(nice)" -ge 10"#;
+        assert_eq!(run(line, LONG).await, Ok(()));
+    }
+
+    #[tokio::test]
+    async fn failure_is_described() {
+        let failed = |reason: &str| Err(reason.to_owned());
+        assert_eq!(
+            run("echo first >&2; echo no route >&2; exit 3", LONG).await,
+            failed("it ended with exit status 3: no route")
+        );
+        assert_eq!(run("exec sleep 1000", Duration::from_secs(1)).await, failed("it took longer than 1 s"));
+    }
+
+    #[tokio::test]
+    async fn background_children_are_not_awaited() {
+        let directory = tempfile::tempdir().unwrap();
+        // The child outlives the call, whatever that takes: it ends with the folder.
+        let line = format!("while test -d '{}'; do sleep 0.1; done & exit 0", directory.path().display());
+        assert_eq!(run(&line, LONG).await, Ok(()));
+    }
+}

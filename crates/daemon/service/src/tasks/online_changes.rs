@@ -1,0 +1,90 @@
+//! Some changes of a resource count while it is online: parameters of some OCF agents, some properties of built-in types, and which files move with it.
+//! Here the resource host of this node is told of them; it knows what the resource was started with, and what of that it can take.
+
+use crate::api::ClientApi;
+use crate::runtime::event::Event;
+use ::api::keys::{self, Object};
+use cluster_state::State;
+use cluster_state::config::ResourceConfig;
+use model::{Attempt, ResourceId, ResourceState, Version};
+use resource_types::ocf::{AgentName, RELOAD_ACTION};
+use std::collections::BTreeMap;
+use std::time::Duration;
+use tokio::time::sleep;
+
+/// Between two looks at a state that changes.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+/// The state that was looked at last, and the attempts that were online here then.
+struct LastCheck {
+    state: State,
+    online: BTreeMap<ResourceId, Attempt>,
+}
+
+/// As long as the service runs.
+pub async fn watch(api: ClientApi) {
+    let mut latest = api.router.latest.clone();
+    let mut last_check: Option<LastCheck> = None;
+    loop {
+        let state = &latest.get().state;
+        if state.version() >= Version::SECOND {
+            last_check = Some(send_changes(&api, state, last_check.as_ref()));
+        }
+        if !latest.changed().await {
+            return;
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+}
+
+fn send_changes(api: &ClientApi, state: &State, last_check: Option<&LastCheck>) -> LastCheck {
+    let is_online = |id| state.resource_runtime(id).is_some_and(|runtime| runtime.state == ResourceState::Online);
+    // Before that the host may not have begun with the attempt.
+    let here = state.assignments(api.me()).into_iter().filter(|wanted| is_online(wanted.resource));
+    let online: BTreeMap<ResourceId, Attempt> = here.map(|wanted| (wanted.resource, wanted.attempt)).collect();
+    let nothing_changed = last_check.is_some_and(|last_check| {
+        [keys::RESOURCES, keys::RESOURCE_TYPES].iter().all(|class| shares_key(&last_check.state, state, class))
+    });
+    for (id, attempt) in &online {
+        let Some(config) = state.config().resources.get(id) else { continue };
+        let before = last_check
+            .filter(|last_check| last_check.online.get(id) == Some(attempt))
+            .map(|last_check| &last_check.state);
+        let unmodified = before.is_some_and(|before| nothing_changed || is_unchanged(before, state, config));
+        // One that has lost its last file is told so.
+        let accepts_any = || {
+            accepts_online_changes(state, config) || before.is_some_and(|before| accepts_online_changes(before, config))
+        };
+        if !unmodified
+            && accepts_any()
+            && let Some(mut start) = state.start_spec(*id)
+        {
+            // What is in the files the host has saved itself.
+            start.checkpoints.iter_mut().for_each(|file| file.image = None);
+            api.router.events.send(Event::ResourceChanged(Box::new(start)));
+        }
+    }
+    LastCheck { state: state.clone(), online }
+}
+
+/// Whether there is anything that its host can take while it is online.
+fn accepts_online_changes(state: &State, config: &ResourceConfig) -> bool {
+    let type_accepts_any = match resource_types::find(&config.type_name) {
+        Some(known) => !known.reconfigurable.is_empty(),
+        None => AgentName::is_agent_type(&config.type_name) && state.private_sz(config.id, RELOAD_ACTION).is_some(),
+    };
+    type_accepts_any || !state.checkpoint_paths(config.id).is_empty()
+}
+
+/// Nothing of the resource was written since, nor of its type and of what it depends on.
+fn is_unchanged(before: &State, now: &State, config: &ResourceConfig) -> bool {
+    let own = [Object::Resource(config.id), Object::ResourceType(config.type_name.clone())];
+    let providers = config.dependencies.providers().map(|id| Object::Resource(*id));
+    own.into_iter().chain(providers).all(|object| shares_key(before, now, &object.path()))
+}
+
+/// The two states have the same key there. Both are alive, so no other one can have come to lie where it was.
+fn shares_key(before: &State, now: &State, path: &str) -> bool {
+    let key = |state: &State| state.hive().key(path).map(std::ptr::from_ref);
+    key(before) == key(now)
+}

@@ -1,0 +1,114 @@
+//! A service of systemd that is a resource (Generic Service) is started by the cluster alone: on every node, also when the machine boots and while this
+//! service is down. One that runs beside the cluster is stopped.
+
+use crate::api::ClientApi;
+use crate::peers::new_request_id;
+use cluster_state::State;
+use cluster_state::command::MemberCommand;
+use model::{ResourceId, Version};
+use resource_types::{GENERIC_SERVICE, SERVICE_NAME, check_service_name};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+use std::time::Duration;
+use systemd::{Service, Systemd, UnitError, unit_name};
+use tokio::time::sleep;
+
+/// Between two looks at a state that changes.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// After systemd could not be asked.
+const RETRY_DELAY: Duration = Duration::from_secs(10);
+/// A resource host may be about to permit a service, or have taken its permit away to stop it.
+const RECHECK_DELAY: Duration = Duration::from_secs(1);
+
+/// By its name for systemd.
+type DesiredUnits = BTreeMap<String, ResourceId>;
+
+/// As long as this service runs.
+pub async fn watch(api: ClientApi) {
+    let mut latest = api.router.latest.clone();
+    let mut applied = None;
+    loop {
+        let desired = desired_units(&latest.get().state);
+        if applied.as_ref() != Some(&desired) {
+            match reconcile(&api, &desired).await {
+                Ok(()) => applied = Some(desired),
+                // A machine without systemd has no such services, and none are wanted.
+                Err(UnitError::NoSystemd(_)) if desired.is_empty() => applied = Some(desired),
+                Err(error) => {
+                    tracing::warn!("services of the system may start beside the cluster: {error}");
+                    sleep(RETRY_DELAY).await;
+                }
+            }
+            continue;
+        }
+        if !latest.changed().await {
+            return;
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+}
+
+fn desired_units(state: &State) -> DesiredUnits {
+    // Before that it is a type of the user's own.
+    let resources = state.config().resources.values().filter(|_| state.version() >= Version::SECOND);
+    let of_type = resources.filter(|resource| resource.type_name == GENERIC_SERVICE);
+    let name =
+        |id| unit_name(&state.private_sz(id, SERVICE_NAME)?).ok().filter(|name| check_service_name(name).is_ok());
+    of_type.filter_map(|resource| Some((name(resource.id)?, resource.id))).collect()
+}
+
+async fn reconcile(api: &ClientApi, desired: &DesiredUnits) -> Result<(), UnitError> {
+    let (systemd, node) = (Systemd::connect().await?, api.settings.state_dir.as_path());
+    let services = bind(&systemd, node, desired).await?;
+    for (service, resource) in services {
+        stop_if_unmanaged(api, &service, resource).await?;
+    }
+    Ok(())
+}
+
+/// Has these services, and no others, start only by permit. Gives back those that there are on this machine.
+async fn bind(systemd: &Systemd, node: &Path, desired: &DesiredUnits) -> Result<Vec<(Service, ResourceId)>, UnitError> {
+    let (mut services, mut names, mut needs_reload) = (Vec::new(), BTreeSet::new(), false);
+    for (name, resource) in desired {
+        // One that is installed later must not start either.
+        let found = systemd.service(name).await;
+        let name = found.as_ref().map_or(name.as_str(), Service::name).to_owned();
+        needs_reload |= systemd.bind(&name, node)?;
+        names.insert(name);
+        match found {
+            Ok(service) => services.push((service, *resource)),
+            Err(UnitError::Unknown(_) | UnitError::Masked(_) | UnitError::Unusable(_)) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    for name in systemd.bound(node).iter().filter(|name| !names.contains(*name)) {
+        needs_reload |= systemd.unbind(name, node)?;
+    }
+    if needs_reload {
+        systemd.reload().await?;
+    }
+    Ok(services)
+}
+
+async fn stop_if_unmanaged(api: &ClientApi, service: &Service, resource: ResourceId) -> Result<(), UnitError> {
+    if !runs_unmanaged(api, service, resource).await? {
+        return Ok(());
+    }
+    sleep(RECHECK_DELAY).await;
+    if runs_unmanaged(api, service, resource).await? {
+        service.stop().await?;
+        tracing::warn!("{} ran beside the cluster, and was stopped", service.name());
+        let (node, incarnation, service) = (api.me(), api.incarnation, service.name().to_owned());
+        let report = MemberCommand::RanOutsideCluster { node, incarnation, resource, service };
+        // Without a leader the history lacks it; the log of this service has it.
+        drop(api.router.execute(new_request_id().into(), report.into()).await);
+    }
+    Ok(())
+}
+
+/// Whether it runs, and neither this node nor another one on this machine runs it for the cluster.
+async fn runs_unmanaged(api: &ClientApi, service: &Service, resource: ResourceId) -> Result<bool, UnitError> {
+    let state = &api.router.latest.get().state;
+    let is_here = state.assignment_for(resource).is_some_and(|(node, _)| node == api.me());
+    Ok(!is_here && !service.permit().exists() && service.active_state().await?.is_running())
+}

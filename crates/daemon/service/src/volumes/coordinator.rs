@@ -1,0 +1,97 @@
+//! The coordinator's side: what other nodes, and this one, say to the kernel's server here.
+
+use super::mount::blocking;
+use super::{VolumeFrame, Volumes};
+use crate::peers::tunnel::{FRAME_QUEUE_CAPACITY, read};
+use crate::system::clock::boot_time;
+use model::{Guid, Incarnation, NodeId, ResourceId, Win32Code};
+use proto::client::ControlResourceRequest;
+use resource_types::CHECK_DISK;
+use shared_volume::ReplyScanner;
+use std::future::pending;
+use tokio::io::AsyncWriteExt;
+use tokio::net::TcpStream;
+use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::sync::mpsc;
+use tokio_stream::{Stream, StreamExt};
+use tonic::Status;
+use transport::VolumeResponses;
+
+impl Volumes {
+    /// Answers when the server has taken the connection. `from` has proved its identity.
+    pub async fn serve<S>(&self, from: NodeId, mut frames: S) -> Result<VolumeResponses, Status>
+    where
+        S: Stream<Item = Result<VolumeFrame, Status>> + Send + Unpin + 'static,
+    {
+        let first = frames.next().await.ok_or_else(|| Status::invalid_argument("it is not said which volume"))??;
+        let id = first.resource.as_ref().try_into().map_err(|_| Status::invalid_argument("an id has 16 bytes"))?;
+        let volume = ResourceId(Guid(id));
+        self.fence.reached(first.index).await;
+        let coordinator = self.api.router.latest.get().state.coordinator(volume);
+        if coordinator.is_none_or(|(node, _)| node != self.api.me()) {
+            return Err(Status::unavailable("this node does not serve the volume"));
+        }
+        let place = self.place(volume);
+        let unavailable = |error: std::io::Error| Status::unavailable(error.to_string());
+        let server = blocking(move || shared_volume::connect(&place)).await.map_err(unavailable)?;
+        server.set_nonblocking(true).and_then(|()| server.set_nodelay(true)).map_err(unavailable)?;
+        let (reader, writer) = TcpStream::from_std(server).map_err(unavailable)?.into_split();
+        let (responses, receiver) = mpsc::channel(FRAME_QUEUE_CAPACITY);
+        let volumes = self.clone();
+        let relay = async move {
+            tokio::select! {
+                () = volumes.forward_requests(frames, writer) => {}
+                () = volumes.forward_responses(volume, reader, responses) => {}
+            }
+        };
+        let member = (from, Incarnation(first.incarnation));
+        match self.fence.admit(member, relay) {
+            true => Ok(receiver),
+            false => Err(Status::unavailable("the node is no member in this life")),
+        }
+    }
+
+    /// The sender of a frame knew of the removals up to its index, and may run by now what ran on those nodes: so they are fenced first.
+    async fn forward_requests(
+        &self,
+        mut frames: impl Stream<Item = Result<VolumeFrame, Status>> + Unpin,
+        mut server: OwnedWriteHalf,
+    ) {
+        while let Some(Ok(frame)) = frames.next().await {
+            self.fence.reached(frame.index).await;
+            if server.write_all(&frame.data).await.is_err() {
+                return;
+            }
+        }
+    }
+
+    /// Without a lease another node may serve the volume by now, and what the disk has refused here is no answer. Neither is what it has refused because
+    /// this node has lost it: another node is going to serve the volume, and is asked again then.
+    async fn forward_responses(
+        &self,
+        volume: ResourceId,
+        mut server: OwnedReadHalf,
+        responses: mpsc::Sender<Result<VolumeFrame, Status>>,
+    ) {
+        let mut inspector = ReplyScanner::default();
+        while let Some(data) = read(&mut server).await {
+            if inspector.scan(&data) && !self.has_disk(volume).await {
+                return pending().await;
+            }
+            let frame = VolumeFrame { data, ..VolumeFrame::default() };
+            if self.api.contacts.lease_until() <= boot_time() || responses.send(Ok(frame)).await.is_err() {
+                return;
+            }
+        }
+    }
+
+    /// Asks the resource, which fails at once if it has not.
+    async fn has_disk(&self, volume: ResourceId) -> bool {
+        let request = ControlResourceRequest {
+            resource: volume.to_string(),
+            code: CHECK_DISK,
+            ..ControlResourceRequest::default()
+        };
+        self.api.router.controls.control(&request, None).await.code == Win32Code::ERROR_SUCCESS.number()
+    }
+}

@@ -1,0 +1,105 @@
+//! A volume as this node has it: mounted, and heard by this service, which is the only way from there to a server.
+
+use super::Volumes;
+use model::ResourceId;
+use shared_volume::VolumeDir;
+use std::io::{Error, Result};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::net::TcpListener;
+use tokio::sync::Mutex;
+use tokio::task::{JoinHandle, JoinSet, spawn_blocking};
+use tokio::time::sleep;
+
+/// After the kernel has refused something.
+const RETRY_INTERVAL: Duration = Duration::from_secs(5);
+
+pub(super) struct VolumeMount {
+    pub(super) directory: PathBuf,
+    place: VolumeDir,
+    task: JoinHandle<()>,
+    /// Held while it is being mounted; true when it is to be mounted no more.
+    stopped: Arc<Mutex<bool>>,
+}
+
+impl VolumeMount {
+    pub(super) fn start(volumes: &Volumes, volume: ResourceId, directory: PathBuf) -> VolumeMount {
+        let (place, task_volumes, stopped) = (volumes.place(volume), volumes.clone(), Arc::default());
+        let task = tokio::spawn(task_volumes.run_mount(volume, place.clone(), directory.clone(), Arc::clone(&stopped)));
+        VolumeMount { directory, place, task, stopped }
+    }
+
+    /// What was written goes to its server first, as long as there is one.
+    pub(super) async fn stop(self) {
+        *self.stopped.lock().await = true;
+        let (place, directory) = (self.place, self.directory.clone());
+        if let Err(error) = blocking(move || shared_volume::detach(&place, &directory)).await {
+            tracing::warn!(folder = %self.directory.display(), %error, "a shared volume cannot be unmounted");
+        }
+        self.task.abort();
+    }
+}
+
+impl Volumes {
+    async fn run_mount(self, volume: ResourceId, place: VolumeDir, directory: PathBuf, stopped: Arc<Mutex<bool>>) {
+        let listener = loop {
+            match self.listen(&place).await {
+                Ok(listener) => break listener,
+                Err(error) => self.set_missing(volume, Some(error.to_string())),
+            }
+            sleep(RETRY_INTERVAL).await;
+        };
+        tokio::join!(self.accept_connections(volume, &listener), self.mount(volume, place, directory, &stopped));
+    }
+
+    async fn listen(&self, place: &VolumeDir) -> Result<TcpListener> {
+        let (place, member) = (place.clone(), self.member());
+        let listener = blocking(move || shared_volume::attach(&place, &member)).await?;
+        listener.set_nonblocking(true)?;
+        TcpListener::from_std(listener)
+    }
+
+    /// The kernel has one connection, and makes a new one when that is closed.
+    async fn accept_connections(&self, volume: ResourceId, listener: &TcpListener) {
+        let mut relays = JoinSet::new();
+        loop {
+            tokio::select! {
+                accepted = listener.accept() => match accepted {
+                    Ok((kernel, _)) => drop(relays.spawn(self.clone().relay(volume, kernel))),
+                    Err(error) => {
+                        tracing::warn!(%volume, %error, "the kernel is not heard");
+                        sleep(RETRY_INTERVAL).await;
+                    }
+                },
+                Some(_) = relays.join_next() => {}
+            }
+        }
+    }
+
+    async fn mount(&self, volume: ResourceId, place: VolumeDir, directory: PathBuf, stopped: &Mutex<bool>) {
+        loop {
+            self.wait_for_coordinator(volume).await;
+            let stopped = stopped.lock().await;
+            if *stopped {
+                return;
+            }
+            let (place, member, directory) = (place.clone(), self.member(), directory.clone());
+            let mounted = blocking(move || match shared_volume::is_mounted(&directory) {
+                true => Ok(()),
+                false => shared_volume::mount(&place, &member, &directory),
+            });
+            match mounted.await {
+                Ok(()) => return self.set_missing(volume, None),
+                Err(error) => self.set_missing(volume, Some(error.to_string())),
+            }
+            drop(stopped);
+            sleep(RETRY_INTERVAL).await;
+        }
+    }
+}
+
+/// What waits for the kernel.
+pub(super) async fn blocking<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
+    spawn_blocking(work).await.map_err(Error::other)?
+}

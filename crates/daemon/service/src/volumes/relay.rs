@@ -1,0 +1,106 @@
+//! The way from this node's kernel to the coordinator. When another node becomes it, the connection of the kernel is closed: it makes a new one, which
+//! waits here until the volume is served again, and says once more what was not answered.
+
+use super::Volumes;
+use crate::peers::tunnel::{self, FRAME_QUEUE_CAPACITY};
+use crate::runtime::published_state::StateReader;
+use bytes::Bytes;
+use model::{Attempt, NodeId, ResourceId};
+use peer_proto::peer::VolumeFrame;
+use std::pin::Pin;
+use std::time::Duration;
+use tokio::net::TcpStream;
+use tokio::sync::mpsc;
+use tokio::time::{sleep, timeout};
+use tokio_stream::wrappers::ReceiverStream;
+use tokio_stream::{Stream, StreamExt};
+use tonic::Status;
+
+/// A coordinator that has not answered by then is asked again.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+const RETRY_INTERVAL: Duration = Duration::from_millis(50);
+
+type ResponseStream = Pin<Box<dyn Stream<Item = Result<VolumeFrame, Status>> + Send>>;
+
+impl Volumes {
+    /// Ends with the connection.
+    pub(super) async fn relay(self, volume: ResourceId, kernel: TcpStream) {
+        // The kernel waits for each answer.
+        drop(kernel.set_nodelay(true));
+        let (coordinator, frames, responses) = self.connect_with_retries(volume).await;
+        let (reader, writer) = kernel.into_split();
+        // The index is read after the data: its sender had seen no more.
+        let frame = |data| VolumeFrame { index: self.applied_index(), data, ..VolumeFrame::default() };
+        tokio::select! {
+            () = tunnel::send(reader, frames, frame) => {}
+            () = tunnel::receive(responses, writer, |frame| frame.data) => {}
+            () = self.wait_for_coordinator_change(volume, coordinator) => {}
+        }
+    }
+
+    /// Until one has taken the connection.
+    async fn connect_with_retries(
+        &self,
+        volume: ResourceId,
+    ) -> ((NodeId, Attempt), mpsc::Sender<VolumeFrame>, ResponseStream) {
+        loop {
+            let coordinator = self.wait_for_coordinator(volume).await;
+            match timeout(CONNECT_TIMEOUT, self.connect(volume, coordinator.0)).await {
+                Ok(Ok((frames, responses))) => return (coordinator, frames, responses),
+                Ok(Err(status)) => {
+                    tracing::debug!(%volume, "the coordinator takes no connection: {}", status.message())
+                }
+                Err(_) => {}
+            }
+            sleep(RETRY_INTERVAL).await;
+        }
+    }
+
+    async fn connect(
+        &self,
+        volume: ResourceId,
+        node: NodeId,
+    ) -> Result<(mpsc::Sender<VolumeFrame>, ResponseStream), Status> {
+        let (frames, outgoing) = mpsc::channel(FRAME_QUEUE_CAPACITY);
+        let first = VolumeFrame {
+            resource: Bytes::copy_from_slice(&volume.0.0),
+            incarnation: self.api.incarnation.0,
+            index: self.applied_index(),
+            data: Bytes::new(),
+        };
+        // There is room for it.
+        drop(frames.try_send(first));
+        let outgoing = ReceiverStream::new(outgoing);
+        let responses: ResponseStream = match node == self.api.me() {
+            true => Box::pin(ReceiverStream::new(self.serve(node, outgoing.map(Ok)).await?)),
+            false => Box::pin(self.api.router.forwarder.tunnel_volume(node, outgoing).await?),
+        };
+        Ok((frames, responses))
+    }
+
+    pub(super) fn applied_index(&self) -> u64 {
+        self.api.router.latest.get().state.index()
+    }
+
+    /// Waits until there is one.
+    pub(super) async fn wait_for_coordinator(&self, volume: ResourceId) -> (NodeId, Attempt) {
+        let mut latest = self.api.router.latest.clone();
+        loop {
+            if let Some(coordinator) = latest.get().state.coordinator(volume) {
+                return coordinator;
+            }
+            if !latest.changed().await {
+                // The service ends.
+                std::future::pending::<()>().await;
+            }
+        }
+    }
+
+    /// Ends when another node serves the volume, or the same one in another attempt. One that stops in order answers what it has begun, and closes
+    /// the connection itself.
+    async fn wait_for_coordinator_change(&self, volume: ResourceId, known: (NodeId, Attempt)) {
+        let mut latest = self.api.router.latest.clone();
+        let is_known = |latest: &StateReader| latest.get().state.coordinator(volume).is_none_or(|now| now == known);
+        while is_known(&latest) && latest.changed().await {}
+    }
+}

@@ -1,0 +1,122 @@
+//! The shared volumes for people and programs: how each node has them.
+
+use super::Volumes;
+use super::mount::blocking;
+use crate::api::node_name;
+use cluster_state::{SharedVolume, State};
+use model::{NodeId, ResourceId, VolumeState};
+use proto::client::{Volume, VolumeOnNode, VolumesReply};
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::Duration;
+use tokio::time::timeout;
+
+/// For another node.
+const PEER_TIMEOUT: Duration = Duration::from_secs(3);
+
+impl Volumes {
+    /// With nothing but this node.
+    pub async fn local_status(&self) -> VolumesReply {
+        let published = self.api.router.latest.get();
+        let mut volumes = Vec::new();
+        for volume in published.state.shared_volumes() {
+            let here = self.on_this_node(&published.state, &volume).await;
+            volumes.push(Volume { resource_id: volume.resource.to_string(), nodes: vec![here], ..Volume::default() });
+        }
+        VolumesReply { volumes }
+    }
+
+    async fn on_this_node(&self, state: &State, volume: &SharedVolume) -> VolumeOnNode {
+        let directory = Path::new(shared_volume::ROOT).join(&volume.name);
+        let inspection =
+            blocking(move || Ok((shared_volume::is_mounted(&directory), block_device::users_of(&directory))));
+        let (is_mounted, users) = inspection.await.unwrap_or_default();
+        let (volume_state, reason) = match state.coordinator(volume.resource) {
+            Some(_) if is_mounted => (VolumeState::ActiveRedirected, String::new()),
+            None if is_mounted => (VolumeState::Paused, String::new()),
+            _ => (VolumeState::Unavailable, self.missing_reason(volume)),
+        };
+        VolumeOnNode {
+            node: node_name(state, self.api.me()),
+            state: volume_state.number().unsigned_abs(),
+            reason,
+            users,
+        }
+    }
+
+    fn missing_reason(&self, volume: &SharedVolume) -> String {
+        if volume.in_maintenance {
+            return "maintenance".to_owned();
+        }
+        let missing = self.api.missing_volumes.borrow();
+        missing.get(&volume.resource).cloned().unwrap_or_else(|| "it is not mounted yet".to_owned())
+    }
+
+    /// Of a node that does not answer nothing is known.
+    pub async fn cluster_status(&self) -> VolumesReply {
+        let published = self.api.router.latest.get();
+        let (state, me) = (&published.state, self.api.me());
+        let volumes = state.shared_volumes();
+        if volumes.is_empty() {
+            return VolumesReply::default();
+        }
+        let mut tasks = Vec::new();
+        for node in state.config().nodes.keys().copied() {
+            let (this, is_up) = (self.clone(), state.active_incarnation(node).is_some());
+            tasks.push(tokio::spawn(async move {
+                let response = async {
+                    match node == me {
+                        true => Ok(this.local_status().await),
+                        false => {
+                            this.api.router.forwarder.volumes(node).await.map_err(|status| status.message().to_owned())
+                        }
+                    }
+                };
+                let response = match is_up {
+                    true => {
+                        timeout(PEER_TIMEOUT, response).await.unwrap_or_else(|_| Err("the node does not answer".into()))
+                    }
+                    false => Err("the node is down".into()),
+                };
+                (node, response)
+            }));
+        }
+        let mut responses = BTreeMap::new();
+        for task in tasks {
+            if let Ok((node, response)) = task.await {
+                responses.insert(node, response);
+            }
+        }
+        VolumesReply { volumes: volumes.iter().map(|volume| merge_responses(state, volume, &responses)).collect() }
+    }
+}
+
+type NodeResponse = Result<VolumesReply, String>;
+
+fn merge_responses(state: &State, volume: &SharedVolume, responses: &BTreeMap<NodeId, NodeResponse>) -> Volume {
+    let nodes = responses.iter().map(|(node, response)| {
+        let found = response.as_ref().map(|reply| on_node(reply, volume.resource));
+        let unavailable = |reason: &str| VolumeOnNode { reason: reason.into(), ..VolumeOnNode::default() };
+        let on_node = match found {
+            Ok(Some(found)) => found,
+            Ok(None) => unavailable("the node does not know it yet"),
+            Err(why) => unavailable(why),
+        };
+        VolumeOnNode { node: node_name(state, *node), ..on_node }
+    });
+    let coordinator = state.coordinator(volume.resource);
+    Volume {
+        name: volume.name.clone(),
+        folder: Path::new(shared_volume::ROOT).join(&volume.name).to_string_lossy().into_owned(),
+        resource: state.config().resources.get(&volume.resource).map(|disk| disk.name.clone()).unwrap_or_default(),
+        resource_id: volume.resource.to_string(),
+        coordinator: coordinator.map(|(node, _)| node_name(state, node)).unwrap_or_default(),
+        maintenance: volume.in_maintenance,
+        nodes: nodes.collect(),
+    }
+}
+
+fn on_node(reply: &VolumesReply, volume: ResourceId) -> Option<VolumeOnNode> {
+    let id = volume.to_string();
+    reply.volumes.iter().find(|known| known.resource_id == id)?.nodes.first().cloned()
+}

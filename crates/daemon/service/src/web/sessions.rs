@@ -1,0 +1,240 @@
+//! The visitors of the page, and how they prove who they are (docs/decisions/0026-web-page.md).
+//!
+//! Every user of the machine reaches the port, and may even take it while the service is away. So a browser never says anything that another program
+//! could repeat: it signs each request, for this one life of the service, with a key that both know since the login.
+
+use crate::access::Principal;
+use crate::vault::random;
+use model::security::sid::{Account, Sid};
+use model::{BootTime, from_hex, to_hex};
+use ring::hmac;
+use std::fmt;
+use std::str::FromStr;
+use std::sync::{Mutex, PoisonError};
+use sys::Caller;
+
+/// Time enough to make a tunnel to the machine.
+const TICKET_TTL_MS: u64 = 10 * 60_000;
+/// Then the groups of a user, for one, may be others.
+const SESSION_TTL_MS: u64 = 12 * 3_600_000;
+/// Tickets that have not been used yet. The oldest makes room.
+const TICKETS_MAX: usize = 256;
+
+pub struct Sessions {
+    secret: hmac::Key,
+    /// Of this process, so that what was signed for an earlier one is of no use.
+    incarnation: String,
+    tickets: Mutex<Vec<Ticket>>,
+}
+
+struct Ticket {
+    code: String,
+    user: SessionUser,
+    expires_at: BootTime,
+}
+
+/// What a browser gets at the login.
+#[derive(Debug)]
+pub struct SessionCredentials {
+    /// Names the visitor. No secret.
+    pub name: String,
+    /// The key for signatures.
+    pub key: String,
+}
+
+impl Sessions {
+    /// `secret` is the same in each life of the node.
+    pub fn new(secret: [u8; 32]) -> Sessions {
+        let secret = hmac::Key::new(hmac::HMAC_SHA256, &secret);
+        Sessions { secret, incarnation: to_hex(&random::<16>()), tickets: Mutex::default() }
+    }
+
+    /// Lets one browser in, once, as `who`; nothing for an unknown caller.
+    pub fn issue_ticket(&self, principal: &Principal, now: BootTime) -> Option<String> {
+        let ticket = Ticket {
+            code: to_hex(&random::<16>()),
+            user: SessionUser::from_principal(principal)?,
+            expires_at: now.plus_ms(TICKET_TTL_MS),
+        };
+        let code = ticket.code.clone();
+        let mut tickets = self.tickets.lock().unwrap_or_else(PoisonError::into_inner);
+        tickets.retain(|ticket| ticket.expires_at > now);
+        if tickets.len() >= TICKETS_MAX {
+            tickets.remove(0);
+        }
+        tickets.push(ticket);
+        Some(code)
+    }
+
+    pub fn redeem(&self, code: &str, now: BootTime) -> Option<Principal> {
+        let mut tickets = self.tickets.lock().unwrap_or_else(PoisonError::into_inner);
+        let found = tickets.iter().position(|ticket| ticket.code == code && ticket.expires_at > now)?;
+        Some(tickets.remove(found).user.into_principal())
+    }
+
+    /// `now_ms` is the time of day: a visit outlasts the service.
+    pub fn start_session(&self, principal: &Principal, now_ms: u64) -> Option<SessionCredentials> {
+        let claim = format!("{}.{}", now_ms + SESSION_TTL_MS, SessionUser::from_principal(principal)?);
+        let name = format!("{claim}.{}", to_hex(self.claim_mac(&claim).as_ref()));
+        Some(SessionCredentials { key: to_hex(self.key_bytes(&name).as_ref()), name })
+    }
+
+    /// This life, and the proof for that visitor that it is the service that says so.
+    pub fn prove_identity(&self, name: &str, nonce: &str, now_ms: u64) -> Option<(&str, String)> {
+        self.verify_session(name, now_ms)?;
+        let proof = hmac::sign(&self.key_of(name), format!("service\n{nonce}\n{}", self.incarnation).as_bytes());
+        Some((&self.incarnation, to_hex(proof.as_ref())))
+    }
+
+    /// The visitor who has signed this request in this life of the service. `request`: the method, the path with its query, and the body, a line each.
+    pub fn verify_request(&self, name: &str, signature: &str, request: &[u8], now_ms: u64) -> Option<Principal> {
+        let user = self.verify_session(name, now_ms)?;
+        let signed = [self.incarnation.as_bytes(), b"\n", request].concat();
+        hmac::verify(&self.key_of(name), &signed, &from_hex(signature)?).ok()?;
+        Some(user.into_principal())
+    }
+
+    fn verify_session(&self, name: &str, now_ms: u64) -> Option<SessionUser> {
+        let (claim, mac) = name.rsplit_once('.')?;
+        hmac::verify(&self.secret, claim_mac_input(claim).as_bytes(), &from_hex(mac)?).ok()?;
+        let (expires_at, user) = claim.split_once('.')?;
+        if expires_at.parse::<u64>().ok()? <= now_ms { None } else { user.parse().ok() }
+    }
+
+    fn claim_mac(&self, claim: &str) -> hmac::Tag {
+        hmac::sign(&self.secret, claim_mac_input(claim).as_bytes())
+    }
+
+    fn key_bytes(&self, name: &str) -> hmac::Tag {
+        hmac::sign(&self.secret, format!("key\n{name}").as_bytes())
+    }
+
+    fn key_of(&self, name: &str) -> hmac::Key {
+        hmac::Key::new(hmac::HMAC_SHA256, self.key_bytes(name).as_ref())
+    }
+}
+
+fn claim_mac_input(claim: &str) -> String {
+    format!("name\n{claim}")
+}
+
+/// A visitor, in words that fit into a header.
+#[derive(Clone, PartialEq, Eq, Debug)]
+enum SessionUser {
+    User { uid: u32, gids: Vec<u32> },
+    Key(Account),
+}
+
+impl SessionUser {
+    fn from_principal(principal: &Principal) -> Option<SessionUser> {
+        Some(match principal {
+            Principal::Administrator { uid } => SessionUser::User { uid: *uid, gids: Vec::new() },
+            Principal::Local { caller, .. } => SessionUser::User { uid: caller.uid, gids: caller.gids.clone() },
+            Principal::Remote { key: Some(key), .. } => SessionUser::Key(*key),
+            Principal::Remote { key: None, .. } | Principal::Network => return None,
+        })
+    }
+
+    fn into_principal(self) -> Principal {
+        match self {
+            SessionUser::User { uid, gids } => Principal::from_caller(Caller { uid, gids, pid: 0 }),
+            // The visitor is at this machine.
+            SessionUser::Key(key) => Principal::Remote { key: Some(key), from: None },
+        }
+    }
+}
+
+impl fmt::Display for SessionUser {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            SessionUser::User { uid, gids } => {
+                write!(f, "{uid}")?;
+                gids.iter().try_for_each(|gid| write!(f, ":{gid}"))
+            }
+            SessionUser::Key(key) => write!(f, "{}", key.sid()),
+        }
+    }
+}
+
+impl FromStr for SessionUser {
+    type Err = ();
+
+    fn from_str(text: &str) -> Result<SessionUser, ()> {
+        if let Ok(sid) = text.parse::<Sid>() {
+            return match sid.account() {
+                Some(key @ Account::Key(_)) => Ok(SessionUser::Key(key)),
+                _ => Err(()),
+            };
+        }
+        let numbers: Result<Vec<u32>, _> = text.split(':').map(str::parse).collect();
+        let numbers = numbers.map_err(|_| ())?;
+        let (uid, gids) = numbers.split_first().ok_or(())?;
+        Ok(SessionUser::User { uid: *uid, gids: gids.to_vec() })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOW: BootTime = BootTime(1);
+    const DAY_MS: u64 = 86_400_000;
+
+    fn local_user(uid: u32) -> Principal {
+        Principal::from_caller(Caller { uid, gids: vec![uid, 27], pid: 7 })
+    }
+
+    fn sign(credentials: &SessionCredentials, text: &str) -> String {
+        let key = hmac::Key::new(hmac::HMAC_SHA256, &from_hex(&credentials.key).expect("digits"));
+        to_hex(hmac::sign(&key, text.as_bytes()).as_ref())
+    }
+
+    #[test]
+    fn ticket_is_single_use_and_expires() {
+        let sessions = Sessions::new([1; 32]);
+        let ticket = sessions.issue_ticket(&local_user(4_000_001), NOW).expect("a ticket");
+        assert!(sessions.redeem("", NOW).is_none());
+        assert!(sessions.redeem(&ticket, NOW.plus_ms(TICKET_TTL_MS)).is_none());
+        let principal = sessions.redeem(&ticket, NOW).expect("somebody");
+        assert_eq!(principal.account(), "S-1-22-1-4000001");
+        assert!(sessions.redeem(&ticket, NOW).is_none());
+        assert!(sessions.issue_ticket(&Principal::Network, NOW).is_none());
+        let tickets: Vec<_> = (0..=TICKETS_MAX).filter_map(|_| sessions.issue_ticket(&local_user(0), NOW)).collect();
+        assert!(sessions.redeem(&tickets[0], NOW).is_none() && sessions.redeem(&tickets[1], NOW).is_some());
+    }
+
+    #[test]
+    fn signature_is_bound_to_request_and_incarnation() {
+        let (first, second) = (Sessions::new([1; 32]), Sessions::new([1; 32]));
+        let credentials = first.start_session(&local_user(4_000_001), 0).expect("a pass");
+        let (incarnation, proof) = second.prove_identity(&credentials.name, "n", 1).expect("it knows the visitor");
+        assert_eq!(proof, sign(&credentials, &format!("service\nn\n{incarnation}")), "the browser knows the service");
+        let signature = sign(&credentials, &format!("{incarnation}\nPOST\n/ask\n[]"));
+        let principal = |sessions: &Sessions, request: &str, now_ms| {
+            sessions
+                .verify_request(&credentials.name, &signature, request.as_bytes(), now_ms)
+                .map(|principal| principal.account())
+        };
+        assert_eq!(principal(&second, "POST\n/ask\n[]", 1).as_deref(), Some("S-1-22-1-4000001"));
+        assert_eq!(principal(&first, "POST\n/ask\n[]", 1), None, "another life");
+        assert_eq!(principal(&second, "POST\n/ask\n[1]", 1), None, "another request");
+        assert_eq!(principal(&second, "POST\n/ask\n[]", DAY_MS), None, "too late");
+        assert!(Sessions::new([2; 32]).prove_identity(&credentials.name, "n", 1).is_none(), "another node");
+        let (claim, mac) = credentials.name.rsplit_once('.').expect("a seal");
+        let root = format!("{}.{mac}", claim.replace("4000001", "0"));
+        assert!(second.prove_identity(&root, "n", 1).is_none(), "not another's name");
+    }
+
+    #[test]
+    fn session_user_round_trips_through_text() {
+        let key = Principal::Remote { key: Some(Account::Key([1, 2, 3, 4])), from: None };
+        for principal in [local_user(0), local_user(4_000_001), key] {
+            let user = SessionUser::from_principal(&principal).expect("known");
+            assert_eq!(user.to_string().parse(), Ok(user.clone()));
+            assert_eq!(user.into_principal().account(), principal.account());
+        }
+        for text in ["", "x", "1:", "-1", "S-1-1-0", "S-1-22-1-0"] {
+            assert_eq!(text.parse::<SessionUser>(), Err(()), "{text}");
+        }
+    }
+}

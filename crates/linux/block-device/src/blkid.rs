@@ -1,0 +1,66 @@
+//! What is on a disk, as `blkid` of util-linux finds it. It reads the disk.
+
+use crate::Disk;
+use serde::{Deserialize, Serialize};
+use std::process::{Command, Stdio};
+
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+pub struct FileSystem {
+    /// 0: the whole disk, which has no partitions.
+    pub partition: u32,
+    /// `xfs`, `ext4`, `btrfs`; what is no file system has a kind too, as `swap`.
+    pub kind: String,
+    pub label: String,
+    pub uuid: String,
+}
+
+/// Nothing where there is no `blkid`, or it may not read the disk.
+pub(crate) fn probe(disk: &Disk) -> Vec<FileSystem> {
+    let mut command = Command::new("blkid");
+    command.args(["-p", "-o", "export"]).args(disk.devices().map(|device| format!("/dev/{device}")));
+    let output = command.stdin(Stdio::null()).stderr(Stdio::null()).output();
+    output.map(|output| parse(&String::from_utf8_lossy(&output.stdout), disk)).unwrap_or_default()
+}
+
+/// A paragraph for each device, of lines `NAME=value`.
+fn parse(text: &str, disk: &Disk) -> Vec<FileSystem> {
+    let mut found: Vec<FileSystem> = Vec::new();
+    for line in text.lines() {
+        let Some((name, value)) = line.split_once('=') else { continue };
+        if name == "DEVNAME" {
+            let matching =
+                disk.partitions.iter().find(|partition| value.strip_prefix("/dev/") == Some(&partition.name));
+            let partition = matching.map_or(0, |partition| partition.number);
+            found.push(FileSystem { partition, ..FileSystem::default() });
+        }
+        let Some(last) = found.last_mut() else { continue };
+        // What a shell would take for its own has a backslash before it.
+        let value = value.replace('\\', "");
+        match name {
+            "TYPE" => last.kind = value,
+            "LABEL" => last.label = value,
+            "UUID" => last.uuid = value,
+            _ => {}
+        }
+    }
+    found.retain(|found| !found.kind.is_empty());
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Partition;
+
+    #[test]
+    fn file_systems_are_matched_to_partitions() {
+        let partitions = vec![Partition { number: 2, name: "sdb2".into() }];
+        let disk = Disk { name: "sdb".into(), partitions, ..Disk::default() };
+        let text = "DEVNAME=/dev/sdb\nPTUUID=6a\nPTTYPE=gpt\n\nDEVNAME=/dev/sdb2\nLABEL=my\\ data\nUUID=77-1\nTYPE=xfs\nPART_ENTRY_NUMBER=2\n";
+        let expected = FileSystem { partition: 2, kind: "xfs".into(), label: "my data".into(), uuid: "77-1".into() };
+        assert_eq!(parse(text, &disk), [expected]);
+        assert_eq!(parse("", &disk), []);
+        let whole = parse("DEVNAME=/dev/sdb\nTYPE=ext4\n", &disk);
+        assert_eq!((whole[0].partition, whole[0].kind.as_str()), (0, "ext4"));
+    }
+}

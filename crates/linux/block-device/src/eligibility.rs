@@ -1,0 +1,73 @@
+//! Why the cluster cannot have a disk: what this machine does with it already.
+
+use crate::{Disk, Machine};
+use std::path::Path;
+
+/// File systems without which a machine does not run.
+const SYSTEM_MOUNT_POINTS: [&str; 6] = ["/", "/boot", "/boot/efi", "/home", "/usr", "/var"];
+
+/// In words; `None` when nothing stands against it.
+pub(crate) fn obstacle(machine: &Machine, disk: &Disk) -> Option<String> {
+    let is_on_disk = |device: &str| disk.devices().any(|own| own == device);
+    let mounts = machine.mounts();
+    let points: Vec<&Path> = mounts
+        .iter()
+        .filter(|mount| mount.device().is_some_and(is_on_disk))
+        .map(|mount| mount.point.as_path())
+        .collect();
+    if let Some(point) = points.iter().find(|point| SYSTEM_MOUNT_POINTS.iter().any(|own| Path::new(own) == **point)) {
+        return Some(format!("the system is on it ({})", point.display()));
+    }
+    if machine.swaps().iter().any(|device| is_on_disk(device)) {
+        return Some("the system swaps to it".to_owned());
+    }
+    if let Some(point) = points.first() {
+        return Some(format!("it is mounted at {}", point.display()));
+    }
+    if let Some((holder, name, kind)) = machine.holders(disk).into_iter().next() {
+        return Some(match kind.split_once('-').map_or("", |(kind, _)| kind) {
+            "mpath" => format!("it is a path of the multipath device {name}, and those are not reserved"),
+            "LVM" => format!("the logical volume {name} is on it"),
+            _ if !name.is_empty() => format!("{name} is built on it"),
+            _ => format!("{holder} is built on it"),
+        });
+    }
+    disk.id.is_empty().then(|| "it has no id by which every node would know it".to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sysfs::tests::machine;
+
+    #[track_caller]
+    fn check(files: &[(&str, &str)], expected: Option<&str>) {
+        let disk = [
+            ("sys/block/sda/size", "8"),
+            ("sys/block/sda/device/type", "0"),
+            ("sys/block/sda/device/wwid", "naa.5"),
+            ("sys/block/sda/sda1/partition", "1"),
+        ];
+        let (_root, machine) = machine(&[&disk, files].concat());
+        assert_eq!(obstacle(&machine, &machine.disks()[0]).as_deref(), expected);
+    }
+
+    #[test]
+    fn local_use_makes_disk_ineligible() {
+        check(&[], None);
+        let mounted = |line| [("proc/self/mountinfo", line)];
+        check(&mounted("1 1 8:1 / / rw - ext4 /dev/sda1 rw"), Some("the system is on it (/)"));
+        check(&mounted("1 1 8:1 / /mnt rw - ext4 /dev/sda1 rw"), Some("it is mounted at /mnt"));
+        check(&mounted("1 1 8:1 / / rw - ext4 /dev/sda10 rw"), None);
+        check(&[("proc/swaps", "Filename Type\n/dev/sda1 partition 9 0 -2\n")], Some("the system swaps to it"));
+        let holder = ("sys/block/sda/sda1/holders/dm-0", "");
+        let mapped = |name, kind| [holder, ("sys/block/dm-0/dm/name", name), ("sys/block/dm-0/dm/uuid", kind)];
+        check(&mapped("vg-data", "LVM-0af"), Some("the logical volume vg-data is on it"));
+        check(
+            &mapped("mpatha", "mpath-3600"),
+            Some("it is a path of the multipath device mpatha, and those are not reserved"),
+        );
+        check(&[("sys/block/sda/holders/md0", "")], Some("md0 is built on it"));
+        check(&[("sys/block/sda/device/wwid", "")], Some("it has no id by which every node would know it"));
+    }
+}

@@ -1,0 +1,117 @@
+//! Blocks of a disk that all nodes read and replace at any moment, for a witness. Nobody has such a disk alone, so it is not reserved: the disk itself
+//! compares a block with what it is to have, and writes it, in one step.
+//!
+//! The first block says whose the disk is ([`mark`]). It is written when the disk is empty, and never where anything else is.
+
+use crate::{DiskExit, DiskOperation};
+use std::fmt::Debug;
+use std::io::{Error, ErrorKind, Result};
+use std::process::{Command, Output, Stdio};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::mpsc::channel;
+use std::thread;
+use std::time::Duration;
+
+pub trait Blocks: Debug + Send + Sync {
+    /// Without the zeros behind.
+    fn read(&self, block: u64) -> Result<Vec<u8>>;
+
+    /// False: the block has something else than `before`. After an error it may have been written.
+    fn replace(&self, block: u64, before: &str, after: &str) -> Result<bool>;
+}
+
+pub(crate) const LABEL_PREFIX: &str = "quorate-witness-disk ";
+
+/// What the disk of this owner's witness begins with.
+pub fn owner_label(owner: &str) -> String {
+    format!("{LABEL_PREFIX}{owner}\n")
+}
+
+/// Why nobody else can have it, as [`crate::ScannedDisk`] says it.
+pub fn witness_obstacle(owner: &str) -> String {
+    format!("it has the witness of the cluster {owner}")
+}
+
+/// Nobody waits longer for a witness than for another election.
+const OPERATION_TIMEOUT: Duration = Duration::from_secs(3);
+/// A disk that hangs keeps the processes that ask it.
+const IN_FLIGHT_MAX: usize = 8;
+
+static IN_FLIGHT: AtomicUsize = AtomicUsize::new(0);
+
+/// Has a process of its own ask the disk each time.
+#[derive(Clone, Debug)]
+pub struct SubprocessBlocks {
+    /// The same on every node.
+    pub disk: String,
+    /// Makes that process: `quorate resource-disk`.
+    pub command: fn(&DiskOperation) -> Result<Command>,
+}
+
+impl SubprocessBlocks {
+    fn run(&self, operation: &DiskOperation) -> Result<(DiskExit, Output)> {
+        let timed_out = || Error::new(ErrorKind::TimedOut, format!("the disk {} does not answer", self.disk));
+        if IN_FLIGHT.load(Ordering::Relaxed) >= IN_FLIGHT_MAX {
+            return Err(timed_out());
+        }
+        let mut command = (self.command)(operation)?;
+        let child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+        IN_FLIGHT.fetch_add(1, Ordering::Relaxed);
+        let (sender, receiver) = channel();
+        thread::spawn(move || {
+            let output = child.wait_with_output();
+            IN_FLIGHT.fetch_sub(1, Ordering::Relaxed);
+            // What comes too late is not received.
+            drop(sender.send(output));
+        });
+        let output = receiver.recv_timeout(OPERATION_TIMEOUT).map_err(|_| timed_out())??;
+        let exit = output.status.code().map_or(DiskExit::Failed, DiskExit::from_status);
+        match exit {
+            DiskExit::Done | DiskExit::Changed => Ok((exit, output)),
+            _ => Err(Error::other(String::from_utf8_lossy(&output.stderr).trim().to_owned())),
+        }
+    }
+}
+
+impl Blocks for SubprocessBlocks {
+    fn read(&self, block: u64) -> Result<Vec<u8>> {
+        self.run(&DiskOperation::ReadBlock { id: self.disk.clone(), block }).map(|(_, output)| output.stdout)
+    }
+
+    fn replace(&self, block: u64, before: &str, after: &str) -> Result<bool> {
+        let (id, before, after) = (self.disk.clone(), before.to_owned(), after.to_owned());
+        let result = self.run(&DiskOperation::ReplaceBlock { id, block, before, after });
+        result.map(|(exit, _)| exit == DiskExit::Done)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn shell_command(script: &'static str) -> Command {
+        let mut command = Command::new("sh");
+        command.args(["-c", script, "sh"]);
+        command
+    }
+
+    fn check(command: fn(&DiskOperation) -> Result<Command>, expected: std::result::Result<bool, &str>) {
+        let blocks = SubprocessBlocks { disk: "naa.5".into(), command };
+        let replaced = blocks.replace(1, "", "x").map_err(|error| error.to_string());
+        assert_eq!(replaced.as_ref().map_err(String::as_str), expected.as_ref().map_err(|error| &**error));
+    }
+
+    #[test]
+    fn exit_status_determines_result() {
+        check(|_| Ok(shell_command("exit 0")), Ok(true));
+        check(|_| Ok(shell_command("exit 74")), Ok(false));
+        check(|_| Ok(shell_command("echo sdb is gone >&2; exit 1")), Err("sdb is gone"));
+        let blocks = SubprocessBlocks { disk: "naa.5".into(), command: |_| Ok(shell_command("printf 'a\\nb'")) };
+        assert_eq!(blocks.read(1).unwrap(), b"a\nb");
+    }
+
+    #[test]
+    fn unresponsive_disk_times_out() {
+        check(|_| Ok(shell_command("exec sleep 5")), Err("the disk naa.5 does not answer"));
+    }
+}

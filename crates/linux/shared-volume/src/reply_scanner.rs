@@ -1,0 +1,121 @@
+//! What a server answers its clients, as far as it matters who answers: one that has lost its disk reports errors, and the next one would not.
+//!
+//! Fragments of records (RFC 5531 11), each record with the outcome of one request (RFC 8881 16.2).
+
+use std::ops::Range;
+
+/// The part of a record that counts, in fields of 4 bytes: a number, the kind of message, whether the request was accepted, two fields about the server,
+/// whether the procedure is known, and how the last operation has ended.
+const HEADER_BYTES: usize = 28;
+const REPLY: [u8; 4] = [0, 0, 0, 1];
+const STATUS: Range<usize> = 24..28;
+/// NFS4ERR_IO, _NXIO, _ROFS and _STALE (RFC 8881 15.1), and what the kernel says of a device that is gone.
+const DISK_ERRORS: [u32; 5] = [5, 6, 30, 70, 19];
+const LAST_FRAGMENT: u32 = 1 << 31;
+
+/// Reads along on one connection.
+#[derive(Default)]
+pub struct ReplyScanner {
+    /// Of the next fragment: its length.
+    mark: Vec<u8>,
+    /// Of the record that is being read.
+    header: Vec<u8>,
+    remaining: usize,
+    is_last: bool,
+}
+
+impl ReplyScanner {
+    /// Takes what was said next. True when the disk may be the reason why something in it was not done.
+    pub fn scan(&mut self, mut bytes: &[u8]) -> bool {
+        let mut has_disk_error = false;
+        while let Some((first, _)) = bytes.split_first() {
+            if self.remaining == 0 {
+                self.mark.push(*first);
+                bytes = &bytes[1..];
+                self.start_fragment();
+            } else {
+                let (part, rest) = bytes.split_at(bytes.len().min(self.remaining));
+                has_disk_error |= self.read_fragment(part);
+                bytes = rest;
+            }
+        }
+        has_disk_error
+    }
+
+    /// Once its mark is whole.
+    fn start_fragment(&mut self) {
+        let Ok(mark) = <[u8; 4]>::try_from(self.mark.as_slice()) else { return };
+        let mark = u32::from_be_bytes(mark);
+        self.mark.clear();
+        self.remaining = (mark & !LAST_FRAGMENT) as usize;
+        self.is_last = mark & LAST_FRAGMENT != 0;
+        self.end_record();
+    }
+
+    fn read_fragment(&mut self, part: &[u8]) -> bool {
+        let missing = HEADER_BYTES - self.header.len();
+        self.header.extend_from_slice(&part[..part.len().min(missing)]);
+        let has_disk_error = missing > 0 && is_disk_error(&self.header);
+        self.remaining -= part.len();
+        self.end_record();
+        has_disk_error
+    }
+
+    /// When all of it was read.
+    fn end_record(&mut self) {
+        if self.remaining == 0 && self.is_last {
+            self.header.clear();
+        }
+    }
+}
+
+/// Whether a request was carried out, and ended in an error of the disk.
+fn is_disk_error(header: &[u8]) -> bool {
+    let is_executed =
+        header.get(4..8) == Some(&REPLY) && header.get(8..STATUS.start).is_some_and(|rest| rest == [0; 16]);
+    let status = header.get(STATUS).and_then(|status| status.try_into().ok()).map(u32::from_be_bytes);
+    is_executed && status.is_some_and(|status| DISK_ERRORS.contains(&status))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A record with so many bytes behind its status.
+    fn record(fields: [u32; 7], more: usize) -> Vec<u8> {
+        let mark = LAST_FRAGMENT | (HEADER_BYTES + more) as u32;
+        let header = fields.iter().flat_map(|field| field.to_be_bytes());
+        mark.to_be_bytes().into_iter().chain(header).chain(std::iter::repeat_n(5, more)).collect()
+    }
+
+    fn reply(status: u32, more: usize) -> Vec<u8> {
+        record([7, 1, 0, 0, 0, 0, status], more)
+    }
+
+    #[test]
+    fn disk_error_is_found_with_any_chunk_size() {
+        let good = [reply(0, 0), reply(0, 100), record([7, 0, 2, 0, 0, 0, 5], 40), reply(28, 4)].concat();
+        let bad = [good.clone(), reply(5, 12), good.clone()].concat();
+        for size in [1, 3, 4, 29, 64, bad.len()] {
+            let find = |bytes: &[u8]| {
+                let mut scanner = ReplyScanner::default();
+                bytes.chunks(size).filter(|part| scanner.scan(part)).count()
+            };
+            assert_eq!((find(&good), find(&bad)), (0, 1), "in parts of {size}");
+        }
+        for status in DISK_ERRORS {
+            assert!(ReplyScanner::default().scan(&reply(status, 0)), "{status}");
+        }
+    }
+
+    #[test]
+    fn record_may_span_fragments() {
+        let whole = reply(5, 8);
+        let (first, second) = whole[4..].split_at(10);
+        let mark = |length: usize, last: u32| (last | length as u32).to_be_bytes();
+        let bytes = [&mark(10, 0)[..], first, &mark(0, 0), &mark(second.len(), LAST_FRAGMENT), second].concat();
+        let mut scanner = ReplyScanner::default();
+        assert!(scanner.scan(&bytes));
+        assert!(!scanner.scan(&reply(0, 0)) && scanner.scan(&reply(30, 0)));
+    }
+}

@@ -1,0 +1,67 @@
+//! What the rows of a table of sentences become: a type, and how one of its values is kept and written out.
+
+macro_rules! message_table {
+    ($($number:literal $name:ident { $($field:ident)* } $text:literal;)*) => {
+        #[derive(Clone, PartialEq, Eq, Debug)]
+        pub enum MessageKind {
+            /// See [`super::Message::words`].
+            Words { text: MessageArg },
+            /// Of a later version.
+            Unknown { number: u32, facts: Vec<MessageArg> },
+            $($name { $($field: MessageArg),* },)*
+        }
+
+        /// The number and the words of each row.
+        #[cfg(test)]
+        pub(super) const ROWS: &[(u32, &str)] = &[$(($number, $text)),*];
+
+        impl MessageKind {
+            /// Under which it is kept.
+            pub fn number(&self) -> u32 {
+                match self {
+                    MessageKind::Words { .. } => 0,
+                    MessageKind::Unknown { number, .. } => *number,
+                    $(MessageKind::$name { .. } => $number,)*
+                }
+            }
+
+            /// In the order of its row.
+            pub fn args(&self) -> Vec<&MessageArg> {
+                match self {
+                    MessageKind::Words { text } => vec![text],
+                    MessageKind::Unknown { facts, .. } => facts.iter().collect(),
+                    $(MessageKind::$name { $($field),* } => vec![$($field),*],)*
+                }
+            }
+
+            /// What was kept. A row that this version does not have stays as it is.
+            pub fn from_args(number: u32, facts: Vec<MessageArg>) -> MessageKind {
+                match number {
+                    0 => match <[MessageArg; _]>::try_from(facts) {
+                        Ok([text]) => MessageKind::Words { text },
+                        Err(facts) => MessageKind::Unknown { number, facts },
+                    },
+                    $($number => match <[MessageArg; _]>::try_from(facts) {
+                        Ok([$($field),*]) => MessageKind::$name { $($field),* },
+                        Err(facts) => MessageKind::Unknown { number, facts },
+                    },)*
+                    _ => MessageKind::Unknown { number, facts },
+                }
+            }
+        }
+
+        impl fmt::Display for MessageKind {
+            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                match self {
+                    MessageKind::Words { text } => text.fmt(f),
+                    MessageKind::Unknown { number, facts } => {
+                        write!(f, "What happened is known to a later version: {number} ({})", MessageArg::List(facts.clone()))
+                    }
+                    $(MessageKind::$name { $($field),* } => write!(f, $text),)*
+                }
+            }
+        }
+    };
+}
+
+pub(super) use message_table;

@@ -1,0 +1,35 @@
+//! `quorate check`.
+
+use crate::input::nagios_range::Range;
+use clap::Args;
+
+pub(crate) const EXAMPLES: &str = "\
+Examples:
+  quorate check
+  quorate check --group Web
+  quorate check --critical losses_left=1: --warning nodes_down=1
+
+A RANGE is that of the plugins of Nagios: 10 is 0 to 10, 10: is 10 or more. The line has the names of the measures.
+
+Exit status: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN.";
+
+#[derive(Args, Debug)]
+pub(crate) struct Check {
+    /// Check one group
+    #[arg(long, value_name = "GROUP", conflicts_with = "this_node")]
+    pub(crate) group: Option<String>,
+    /// Check only the node that is asked
+    #[arg(long)]
+    pub(crate) this_node: bool,
+    /// WARNING while a measure is outside of the range
+    #[arg(long, value_name = "MEASURE=RANGE", value_parser = parse_threshold)]
+    pub(crate) warning: Vec<(String, Range)>,
+    /// CRITICAL while a measure is outside of the range
+    #[arg(long, value_name = "MEASURE=RANGE", value_parser = parse_threshold)]
+    pub(crate) critical: Vec<(String, Range)>,
+}
+
+fn parse_threshold(text: &str) -> Result<(String, Range), String> {
+    let (name, range) = text.split_once('=').ok_or_else(|| format!("{text:?} is not MEASURE=RANGE"))?;
+    Ok((name.trim().to_owned(), range.trim().parse()?))
+}

@@ -1,0 +1,45 @@
+//! `quorate events`.
+
+use crate::input::timestamp;
+use clap::Args;
+use jiff::Timestamp;
+
+#[derive(Args, Debug)]
+pub(crate) struct Events {
+    /// Only events of this object, by name, ID or KIND:NAME (resource:Web); a group includes its resources
+    #[arg(value_name = "OBJECT")]
+    pub(crate) object: Option<String>,
+    /// Go on with new events as they happen
+    #[arg(short, long)]
+    pub(crate) follow: bool,
+    /// The same
+    #[arg(long = "for", value_name = "OBJECT", conflicts_with = "object")]
+    pub(crate) subject: Option<String>,
+    /// Only events since this time: 2h, yesterday, 14:00, "2026-01-31 14:00" (UTC)
+    #[arg(long, value_name = "TIME", value_parser = timestamp::parse, allow_hyphen_values = true)]
+    pub(crate) since: Option<Timestamp>,
+    /// Only events until this time
+    #[arg(long, value_name = "TIME", value_parser = timestamp::parse, allow_hyphen_values = true, conflicts_with = "follow")]
+    pub(crate) until: Option<Timestamp>,
+    /// Say what the events with this number mean, and what to do; `-o json` has the number of each event
+    #[arg(long, value_name = "NUMBER")]
+    pub(crate) explain: Option<u32>,
+    /// Number of events, the newest; 0 for all [default: 50; all with --since or --until]
+    #[arg(long, value_name = "N")]
+    pub(crate) limit: Option<u32>,
+}
+
+impl Events {
+    pub(crate) fn limit(&self) -> usize {
+        let default_limit = if self.since.is_some() || self.until.is_some() { 0 } else { 50 };
+        match self.limit.unwrap_or(default_limit) {
+            0 => usize::MAX,
+            limit => limit as usize,
+        }
+    }
+
+    pub(crate) fn includes_time(&self, time: &str) -> bool {
+        let Ok(time) = time.parse::<Timestamp>() else { return true };
+        self.since.is_none_or(|since| time >= since) && self.until.is_none_or(|until| time <= until)
+    }
+}

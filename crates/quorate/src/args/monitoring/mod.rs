@@ -1,0 +1,7 @@
+//! Arguments of the commands for status, events, explanations, health and alerts.
+
+pub(crate) mod alert;
+pub(crate) mod check;
+pub(crate) mod events;
+pub(crate) mod explain;
+pub(crate) mod health;

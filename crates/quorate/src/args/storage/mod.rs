@@ -1,0 +1,5 @@
+//! Arguments of the commands for shared storage.
+
+pub(crate) mod disk;
+pub(crate) mod drbd;
+pub(crate) mod volume;

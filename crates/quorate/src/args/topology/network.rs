@@ -1,0 +1,71 @@
+//! `quorate network`.
+
+use super::dns::DnsCommand;
+use crate::args::properties::{Properties, Set};
+use crate::args::property_help;
+use clap::Subcommand;
+use model::ObjectKind;
+
+#[derive(Subcommand, Debug)]
+pub(crate) enum NetworkCommand {
+    /// List the networks
+    List,
+    /// Show one network
+    Show {
+        /// Name or ID
+        network: String,
+    },
+    /// Rename a network; resources that name it follow
+    Rename {
+        /// Name or ID
+        network: String,
+        name: String,
+    },
+    /// Set properties of a network
+    #[command(after_long_help = property_help::common(ObjectKind::Network))]
+    Set {
+        /// Name or ID
+        network: String,
+        #[command(flatten)]
+        properties: Set,
+    },
+    /// List the properties of a network with their values
+    Properties {
+        /// Name or ID
+        network: String,
+        #[command(flatten)]
+        which: Properties,
+    },
+    /// Network interfaces: the connections of the nodes to the networks
+    #[command(subcommand)]
+    Interface(NetworkInterfaceCommand),
+    /// Names in the DNS: where Network Names are registered
+    #[command(subcommand)]
+    Dns(DnsCommand),
+}
+
+#[derive(Subcommand, Debug)]
+pub(crate) enum NetworkInterfaceCommand {
+    /// List the network interfaces
+    List,
+    /// Show one network interface
+    Show {
+        /// Name or ID
+        interface: String,
+    },
+    /// Set properties of a network interface
+    #[command(after_long_help = property_help::common(ObjectKind::NetworkInterface))]
+    Set {
+        /// Name or ID
+        interface: String,
+        #[command(flatten)]
+        properties: Set,
+    },
+    /// List the properties of a network interface with their values
+    Properties {
+        /// Name or ID
+        interface: String,
+        #[command(flatten)]
+        which: Properties,
+    },
+}

@@ -1,0 +1,38 @@
+//! `quorate health`.
+
+use super::super::Session;
+use crate::args::monitoring::health::HealthCommand as Arguments;
+use crate::exit_status::Failure;
+use crate::render;
+use crate::view::HealthFaultView;
+use client::Reply;
+use model::health::HealthFault;
+
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+    match command {
+        Arguments::List => {
+            let faults = session.client.health_faults().await?;
+            let views: Vec<_> = faults.into_iter().map(HealthFaultView::from).collect();
+            session.output.print_result(&views, |page| render::health_list(page, &views));
+        }
+        Arguments::Add(fault) => {
+            let fault = HealthFault {
+                id: fault.id,
+                error_type: fault.error_type,
+                error_code: fault.error_code,
+                description: fault.description,
+                provider: fault.provider,
+                flags: fault.flags,
+                reserved: 0,
+            };
+            let sentence = format!("Health fault {} is reported", fault.id);
+            session.client.add_health_fault(fault).await?;
+            session.report_done(Reply::Done, sentence);
+        }
+        Arguments::Remove { id } => {
+            session.client.remove_health_fault(&id).await?;
+            session.report_done(Reply::Done, format!("Health fault {id} is removed"));
+        }
+    }
+    Ok(())
+}

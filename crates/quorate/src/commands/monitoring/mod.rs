@@ -1,0 +1,8 @@
+//! Commands for status, events, explanations, health and alerts.
+
+pub(crate) mod alert;
+pub(crate) mod check;
+pub(crate) mod events;
+pub(crate) mod explain;
+pub(crate) mod health;
+pub(crate) mod status;

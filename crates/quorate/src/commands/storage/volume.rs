@@ -1,0 +1,73 @@
+//! `quorate volume`.
+
+use super::super::Session;
+use super::disk;
+use crate::args::storage::volume::VolumeCommand as Arguments;
+use crate::args::workloads::group::{GroupCommand, MoveOptions};
+use crate::args::workloads::resource::MaintenanceMode;
+use crate::commands::workloads::group;
+use crate::exit_status::Failure;
+use crate::render;
+use crate::view::VolumeView;
+use client::{DiskPurpose, Reply};
+use model::VolumeState;
+
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+    let client = &session.client;
+    match command {
+        Arguments::List => {
+            let views: Vec<VolumeView> = client.volumes().await?.volumes.into_iter().map(VolumeView::from).collect();
+            session.output.print_result(&views, |page| render::volume_list(page, &views));
+            Ok(())
+        }
+        Arguments::Add { disk, name } => {
+            let name = name.as_deref();
+            let share = async |disk: &str| Ok((client.share_disk(disk, name).await?, disk.to_owned()));
+            let (name, disk) = disk::with_online_disk(session, &disk, DiskPurpose::Volume { name }, share).await?;
+            let volume = client.volume(&name).await?;
+            let unavailable = VolumeState::Unavailable.number().unsigned_abs();
+            let unmounted = volume.nodes.iter().filter(|node| node.state == unavailable);
+            let unmounted: String =
+                unmounted.map(|node| format!("\n{} does not have it: {}", node.node, node.reason)).collect();
+            let view = VolumeView::from(volume);
+            session.output.print_result(&view, |_| match unmounted.is_empty() {
+                true => format!("{disk} is a shared volume: every node has it at {}", view.folder),
+                false => format!("{disk} is a shared volume at {}{unmounted}", view.folder),
+            });
+            Ok(())
+        }
+        Arguments::Remove { volume } => {
+            let volume = client.volume(&volume).await?;
+            client.unshare_disk(&volume.resource_id).await?;
+            session.report_done(
+                Reply::Done,
+                format!("{} is an ordinary disk again, in Available Storage", volume.resource),
+            );
+            Ok(())
+        }
+        Arguments::Move { volume, node } => {
+            let group = client.volume(&volume).await?.name;
+            group::run(session, GroupCommand::Move { group, node, options: MoveOptions::default() }).await
+        }
+        Arguments::Maintenance { volume, mode } => {
+            let volume = client.volume(&volume).await?;
+            let on = mode == MaintenanceMode::On;
+            let sentence = match on {
+                true => format!("{} is in maintenance mode: its disk is with its owner alone", volume.name),
+                false => format!("{} is no longer in maintenance mode: every node has it again", volume.name),
+            };
+            session.apply_change(client.set_resource_maintenance(&volume.resource_id, on), sentence).await
+        }
+        Arguments::Backup { volume, mode, limit } => {
+            let volume = client.volume(&volume).await?;
+            let (on, seconds) = (mode == MaintenanceMode::On, limit.as_secs_f64().ceil() as u32);
+            client.set_volume_backup(&volume, on, seconds).await?;
+            let sentence = match on {
+                true => format!("Programs that write to {} wait, for {seconds} s at most", volume.name),
+                false => format!("Programs that write to {} go on", volume.name),
+            };
+            session.report_done(Reply::Done, sentence);
+            Ok(())
+        }
+    }
+}

@@ -1,0 +1,169 @@
+//! `quorate cluster`.
+
+use super::super::Session;
+use crate::args::topology::cluster::ClusterCommand as Arguments;
+use crate::commands::properties;
+use crate::exit_status::Failure;
+use crate::render;
+use crate::shell;
+use crate::view::{ClusterView, RestoredView, RotatedKeyView};
+use crate::wait;
+use client::lifecycle::{Course, Phase, Severity, Step, StepKind};
+use client::{Object, Reply};
+use std::io::Write;
+use std::path::Path;
+
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+    match command {
+        Arguments::Create { name, address, node_name } => create(session, &name, address, node_name).await?,
+        Arguments::Show => {
+            let view = ClusterView::from(session.client.cluster().await?);
+            session.output.print_result(&view, |page| render::cluster_page(page, &view));
+        }
+        Arguments::Set { set } => {
+            properties::set(session, Object::Cluster, &set, "the cluster").await?;
+        }
+        Arguments::Rename { name } => {
+            let sentence = format!("The cluster's name is {name}");
+            session.apply_change(session.client.rename_cluster(&name), sentence).await?;
+        }
+        Arguments::TransferLeader { node } => {
+            session.client.transfer_leader(&node).await?;
+            let view = session.client.node(&node).await?;
+            session.report_done(Reply::Done, format!("Node {} leads", view.name));
+        }
+        Arguments::Backup { file } => {
+            let bytes = session.client.backup().await?;
+            write_atomically(&file, &bytes).map_err(|error| Failure::io("The backup cannot be written", &error))?;
+            session.report_done(
+                Reply::Done,
+                format!("The cluster database is in {}, {} bytes", file.display(), bytes.len()),
+            );
+        }
+        Arguments::Restore { file, force } => {
+            let bytes = std::fs::read(&file).map_err(|error| Failure::io("The backup cannot be read", &error))?;
+            let restored = session.client.restore(&bytes, force).await.map_err(|mut refusal| {
+                refusal.next = refusal.next.replace("FILE", &shell::shell_word(&file.display().to_string()));
+                refusal
+            });
+            let view = RestoredView::from(restored?);
+            session.output.print_result(&view, |_| view.summary());
+        }
+        Arguments::RotateKey => {
+            let view = RotatedKeyView::from(session.client.rotate_key().await?);
+            session.output.print_result(&view, |_| view.summary());
+        }
+        Arguments::Shutdown { force } => shut_down(session, force).await?,
+        Arguments::Destroy { force } => destroy(session, force).await?,
+        Arguments::Upgrade { check, clear } => upgrade(session, check, clear).await?,
+        Arguments::Properties { which } => properties::list(session, Object::Cluster, which).await?,
+    }
+    Ok(())
+}
+
+/// Under another name first, so that one that is interrupted leaves the earlier file.
+pub(crate) fn write_atomically(file: &Path, bytes: &[u8]) -> std::io::Result<()> {
+    let mut name = file.file_name().unwrap_or_default().to_owned();
+    name.push(".new");
+    let temporary = file.with_file_name(name);
+    let mut written = std::fs::File::create(&temporary)?;
+    written.write_all(bytes)?;
+    written.sync_all()?;
+    std::fs::rename(&temporary, file)
+}
+
+async fn create(
+    session: &Session<'_>,
+    name: &str,
+    address: Option<String>,
+    node_name: Option<String>,
+) -> Result<(), Failure> {
+    let (node_name, address) = (node_name.unwrap_or_default(), address.unwrap_or_default());
+    let created = session.client.create_cluster(name, &node_name, &address).await?;
+    if session.global.no_wait {
+        session.report_done(Reply::Pending, format!("Creating the cluster {name}"));
+        return Ok(());
+    }
+    wait::member(session, &created.node_name).await?;
+    let view = ClusterView::from(session.client.cluster().await?);
+    session.output.print_result(&view, |_| {
+        format!(
+            "The cluster {name} has one node, {}, which other nodes reach at {}",
+            created.node_name, created.address
+        )
+    });
+    Ok(())
+}
+
+/// In the words of a warning.
+async fn describe_groups(session: &Session<'_>) -> Result<String, Failure> {
+    let groups = session.client.groups().await?;
+    Ok(match groups.iter().filter(|group| !group.core).count() {
+        1 => "its group".to_owned(),
+        count => format!("its {count} groups"),
+    })
+}
+
+async fn shut_down(session: &Session<'_>, force: bool) -> Result<(), Failure> {
+    let name = session.client.cluster().await?.name;
+    if !force {
+        let groups = describe_groups(session).await?;
+        let message = format!(
+            "This would stop the cluster {name}: {groups} would be offline until the services of its nodes are started again"
+        );
+        return Err(Failure::usage(message).next("quorate cluster shutdown --force"));
+    }
+    session.client.shut_down_cluster().await?;
+    session.report_done(Reply::Pending, format!("Shutting down the cluster {name}"));
+    Ok(())
+}
+
+async fn destroy(session: &Session<'_>, force: bool) -> Result<(), Failure> {
+    let name = session.client.cluster().await?.name;
+    if !force {
+        let groups = describe_groups(session).await?;
+        let message = format!(
+            "This would end the cluster {name}: {groups} would be taken offline and deleted, and all its machines would forget that \
+             they were nodes, with all that the cluster database holds"
+        );
+        return Err(Failure::usage(message).next("quorate cluster destroy --force"));
+    }
+    let mut listener = |step: &Step| {
+        let line = match step.kind {
+            StepKind::End if step.phase == Phase::DeleteGroup => format!("The group {} is deleted", step.object),
+            StepKind::End if step.phase == Phase::CleanupNode => format!("{} is no node any more", step.object),
+            _ => step.message.clone(),
+        };
+        if !line.is_empty() && step.severity != Severity::Fatal && !session.output.is_json() {
+            session.output.note(&line);
+        }
+        true
+    };
+    session.client.destroy_cluster(&mut Course::new(&mut listener)).await?;
+    session.report_done(Reply::Done, format!("The cluster {name} is over, and its machines wait to be configured"));
+    Ok(())
+}
+
+async fn upgrade(session: &Session<'_>, check: bool, clear: bool) -> Result<(), Failure> {
+    let before = session.client.cluster().await?;
+    match (clear, check) {
+        (true, _) => session.client.clear_upgrade().await?,
+        (false, true) => session.client.check_upgrade().await?,
+        (false, false) => session.client.perform_upgrade().await?,
+    }
+    let mut view = ClusterView::from(session.client.cluster().await?);
+    if view.upgrade_in_progress && !check {
+        // The state has been read back at the new level: nothing is left to do.
+        session.client.clear_upgrade().await?;
+        view = ClusterView::from(session.client.cluster().await?);
+    }
+    let (level, target) = (view.functional_level, view.upgrade_target);
+    session.output.print_result(&view, |_| match target {
+        Some(target) if check && target != level => {
+            format!("The cluster can go from functional level {level} to {target}")
+        }
+        _ if level != before.functional_level => format!("The cluster runs at functional level {level} now"),
+        _ => format!("The cluster runs at functional level {level}, the highest that its nodes can run"),
+    });
+    Ok(())
+}

@@ -1,0 +1,71 @@
+//! `quorate network dns`.
+
+use super::super::Session;
+use super::quorum;
+use crate::args::topology::dns::{DnsCommand as Arguments, NameServer};
+use crate::exit_status::Failure;
+use crate::input::text_file;
+use crate::input::tsig_key;
+use crate::render;
+use crate::view::NameServerView;
+use client::{ControlResourceRequest, DnsKey, DnsServer, Refusal, Reply};
+use model::Win32Code;
+use resource_types::REGISTER_DNS_RECORDS;
+use std::path::Path;
+
+/// As `quorate validate` calls it.
+const VALIDATION_CHECK: &str = "name server";
+
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+    let client = &session.client;
+    match command {
+        Arguments::Show => {
+            let view = NameServerView::new(client.name_server().await?, client.resources().await?);
+            session.output.print_result(&view, |page| render::name_server_page(page, &view));
+        }
+        Arguments::Set(NameServer { server: Some(address), zone: Some(zone), key, no_test, .. }) => {
+            let key = key.as_deref().map(read_key).transpose()?;
+            client.set_name_server(&DnsServer { address: address.clone(), zone: zone.clone(), key }, !no_test).await?;
+            session.report_done(Reply::Done, format!("Names are registered in {zone}, on {address}"));
+            quorum::print_validation_warnings(session, VALIDATION_CHECK).await;
+        }
+        Arguments::Set(_) => {
+            client.keep_names_in_hosts_files().await?;
+            session.report_done(Reply::Done, "Each node keeps the names in its /etc/hosts");
+        }
+        Arguments::Test => {
+            client.test_name_server().await?;
+            session.report_done(Reply::Done, "The name server has made a test name, and removed it again");
+            quorum::print_validation_warnings(session, VALIDATION_CHECK).await;
+        }
+        Arguments::Register { resource } => register(session, &resource).await?,
+        Arguments::Clear => {
+            client.clear_name_server().await?;
+            session.report_done(Reply::Done, "Names are registered nowhere from now on");
+        }
+    }
+    Ok(())
+}
+
+fn read_key(file: &Path) -> Result<DnsKey, Failure> {
+    let refused = |why| Failure::refused(Win32Code::ERROR_INVALID_DATA, format!("{}: {why}", file.display()));
+    tsig_key::parse(&text_file::read(file)?).map_err(|why| refused(why).next("quorate network dns set --help"))
+}
+
+async fn register(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
+    let name = session.client.resource(resource).await?.name;
+    let request =
+        ControlResourceRequest { resource: resource.into(), code: REGISTER_DNS_RECORDS, ..Default::default() };
+    let message = match Win32Code(session.client.control_resource(request).await?.code) {
+        Win32Code::ERROR_SUCCESS => {
+            session.report_done(Reply::Done, format!("{name} is being registered again"));
+            return Ok(());
+        }
+        code @ Win32Code::ERROR_INVALID_FUNCTION => {
+            (code, format!("{name} is not a Network Name that registers itself"))
+        }
+        code @ Win32Code::ERROR_RESOURCE_NOT_ONLINE => (code, format!("{name} is not online")),
+        code => (code, format!("{name} cannot be registered now")),
+    };
+    Err(Refusal::new(message.0, message.1).next("quorate network dns show").into())
+}

@@ -1,0 +1,9 @@
+//! Commands for the cluster, its nodes, quorum and networks.
+
+pub(crate) mod cluster;
+pub(crate) mod dns;
+pub(crate) mod fault_domain;
+pub(crate) mod network;
+pub(crate) mod node;
+pub(crate) mod node_add;
+pub(crate) mod quorum;

@@ -1,0 +1,239 @@
+//! `quorate node`.
+
+use super::super::Session;
+use super::node_add::{self, NodePaths, NodeSpec};
+use crate::args::topology::node::{DrainOptions, Failback, NodeCommand as Arguments};
+use crate::commands::monitoring::status;
+use crate::commands::properties;
+use crate::exit_status::Failure;
+use crate::output::Output;
+use crate::render;
+use crate::shell;
+use crate::view::{DoneView, JoinCodeView, NodeView};
+use crate::wait;
+use client::Command;
+use client::{Object, Reply};
+use model::flags::{DrainFlags, MoveFlags, ResumeFailback};
+use model::{GroupState, Win32Code};
+use proto::command::types::GroupCommand;
+use std::path::Path;
+
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+    let client = &session.client;
+    match command {
+        Arguments::List => {
+            let views: Vec<NodeView> = session.client.nodes().await?.into_iter().map(NodeView::from).collect();
+            session.output.print_result(&views, |page| render::node_list(page, &views));
+            Ok(())
+        }
+        Arguments::Show { node } => show(session, &node).await,
+        Arguments::Status => status::node_status(session).await,
+        Arguments::Add { name, address, code, storage, no_storage, settings, state_dir, socket } => {
+            let new = NodeSpec { name, address: node_add::parse_address(&address)?, storage };
+            match (code, settings) {
+                (Some(code), _) => node_add::add_over_network(session, new, &code, !no_storage).await,
+                (None, Some(file)) => {
+                    node_add::add_with_settings_file(session, new, NodePaths { file, state_dir, socket }).await
+                }
+                (None, None) => Err(node_add::missing_code_error()),
+            }
+        }
+        Arguments::Replace { node, with, address, code } => {
+            let new = NodeSpec { name: with, address: node_add::parse_address(&address)?, storage: None };
+            node_add::replace_node(session, &node, new, &code).await
+        }
+        Arguments::JoinCode => join_code(session).await,
+        Arguments::HandOver => hand_over(session).await,
+        Arguments::Reset { .. } => unreachable!("it needs no cluster"),
+        Arguments::Pause { node, options } if options.drain => drain(session, node, options.options).await,
+        Arguments::Drain { node, options } => drain(session, node, options).await,
+        Arguments::Pause { options, .. } if options.options.any_set() => {
+            Err(Failure::usage("These options are about a drain, and --drain is missing")
+                .next("quorate node pause --help"))
+        }
+        Arguments::Pause { node, .. } => {
+            let sentence = format!("Node {node} is paused");
+            session.apply_change(client.pause_node(&node), sentence).await
+        }
+        Arguments::Resume { node, failback } => {
+            let sentence = format!("Node {node} takes up group activity again");
+            let failback = match failback {
+                Failback::None => ResumeFailback::None,
+                Failback::Immediate => ResumeFailback::Immediate,
+                Failback::Policy => ResumeFailback::Policy,
+            };
+            session.apply_change(client.resume_node_with(&node, failback), sentence).await
+        }
+        Arguments::ClearQuarantine { node } => {
+            let sentence = format!("Node {node} is not quarantined");
+            session.apply_change(client.clear_quarantine(&node), sentence).await
+        }
+        Arguments::PowerAgent { node, agent, options, .. } => {
+            let timeout = session.global.timeout;
+            let sentence = match agent {
+                Some(agent) => {
+                    session.client.set_power_agent(&node, &agent, &options, timeout).await?;
+                    format!("{agent} switches the machine of {node} off when the others need to be sure that it is")
+                }
+                None if session.client.remove_power_agent(&node, timeout).await? => {
+                    format!("Nothing switches the machine of {node} off")
+                }
+                None => format!("Nothing switched the machine of {node} off"),
+            };
+            session.report_done(Reply::Done, sentence);
+            Ok(())
+        }
+        Arguments::ConfirmOff { node } => {
+            let sentence = format!("Nothing is left on node {node}");
+            session.apply_change(client.confirm_node_off(&node), sentence).await
+        }
+        Arguments::Evict { node } => evict(session, &node).await,
+        Arguments::Set { node, set } => {
+            let mut parts = properties::scoped_changes(session, Object::Node(&node), &set).await?;
+            parts.iter_mut().flat_map(|(_, changes)| changes).for_each(node_add::add_default_port);
+            let sentence = properties::confirmation(&set, &format!("node {node}"));
+            properties::apply_changes(session, Object::Node(&node), parts, sentence).await
+        }
+        Arguments::Properties { node, which } => properties::list(session, Object::Node(&node), which).await,
+    }
+}
+
+async fn join_code(session: &Session<'_>) -> Result<(), Failure> {
+    let response = session.client.join_code().await?;
+    let view = JoinCodeView {
+        code: response.code,
+        host_name: response.host_name,
+        listen_address: response.listen_address,
+        addresses: response.addresses,
+    };
+    session.output.print_result(&view, |_| {
+        let address = view.addresses.first().map_or("IP", String::as_str);
+        let add = shell::quorate(&["node", "add", &view.host_name, "--address", address, "--code", &view.code]);
+        let several = if view.addresses.len() > 1 {
+            format!("\nThis machine has the addresses {}: take the one that the nodes reach", view.addresses.join(", "))
+        } else {
+            String::new()
+        };
+        format!("{}\n\nOn a node of the cluster that is to take this machine in:\n  {add}{several}", view.code)
+    });
+    Ok(())
+}
+
+async fn hand_over(session: &Session<'_>) -> Result<(), Failure> {
+    let status = session.client.hand_over().await?;
+    let sentence = format!(
+        "The service of {} goes on as version {}; what runs there was not touched",
+        status.node_name, status.version
+    );
+    session.report_done(Reply::Done, sentence);
+    Ok(())
+}
+
+/// Needs no cluster, and no service.
+pub(crate) fn reset(output: &Output, force: bool, settings: &Path, state_dir: &Path) -> Result<(), Failure> {
+    if !force {
+        let message = format!(
+            "This would remove {} and all that the node has in its state directory from this machine; the node has to be evicted \
+             from the cluster first, and its service stopped",
+            settings.display()
+        );
+        return Err(Failure::usage(message).next("quorate node reset --force"));
+    }
+    let reset = service::reset(settings, state_dir)?;
+    let message = match (&reset.node_name, reset.removed.is_empty()) {
+        (_, true) => "This machine was no node, and had nothing of one".to_owned(),
+        (Some(node), false) => format!("This machine is no longer node {node}; its service can be started again"),
+        (None, false) => "What was left of a node on this machine was removed".to_owned(),
+    };
+    let kept = reset.preserved_log.map(|kept| format!(". Its log is kept in {}", kept.display()));
+    let message = message + &kept.unwrap_or_default();
+    let view = DoneView::new(Win32Code::ERROR_SUCCESS, message);
+    output.print_result(&view, |_| view.message.clone());
+    Ok(())
+}
+
+async fn show(session: &Session<'_>, node: &str) -> Result<(), Failure> {
+    let view = NodeView::from(session.client.node(node).await?);
+    session.output.print_result(&view, |page| render::node_page(page, &view));
+    Ok(())
+}
+
+/// Waits until the drain is over, unless it is told not to.
+async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Result<(), Failure> {
+    let stopped = if options.remain_on_error { Vec::new() } else { stopped_by_drain(session, &node).await? };
+    if !stopped.is_empty() && !options.force {
+        let groups = stopped.join(", ");
+        let warning = format!("{groups} can run on no other node and will be offline until {node} is resumed");
+        if !session.output.is_interactive() {
+            session.output.warn(&warning);
+        } else if !session.output.confirm(&warning) {
+            let next = shell::quorate(&["node", "drain", &node, "--remain-on-error"]);
+            return Err(Failure::refused(Win32Code::ERROR_CANCELLED, "Nothing was changed").next(next));
+        }
+    }
+    let flags = [
+        (options.remain_on_error, DrainFlags::REMAIN_ON_PAUSED_NODE_ON_MOVE_ERROR),
+        (options.avoid_placement, DrainFlags::AVOID_PLACEMENT),
+        (options.retry, DrainFlags::RETRY_DRAIN_ON_FAILURE),
+    ];
+    let flags = flags.into_iter().filter(|(given, _)| *given).fold(DrainFlags::NONE, |all, (_, flag)| all | flag);
+    let reply = session.client.drain_node(&node, options.target.as_deref(), flags).await?;
+    if session.global.no_wait {
+        session.report_done(reply, format!("Draining {node}, which is paused"));
+        return Ok(());
+    }
+    let view = NodeView::from(wait::drained(session, &node).await?);
+    session.output.print_result(&view, |_| format!("Node {} is paused and drained", view.name));
+    Ok(())
+}
+
+/// The groups that run on the node and could run nowhere else.
+async fn stopped_by_drain(session: &Session<'_>, node: &str) -> Result<Vec<String>, Failure> {
+    let client = &session.client;
+    let mut stopped = Vec::new();
+    for name in client.node(node).await?.groups {
+        let group = client.group(&name).await?;
+        if matches!(group.state(), GroupState::Offline | GroupState::Failed) || group.core {
+            continue;
+        }
+        // LockedFromMoving does not keep a group from being drained.
+        let flags = MoveFlags::IGNORE_RESOURCE_STATUS.bits();
+        let moving = GroupCommand::Move { group: group.id, node: None, flags, parameters: Vec::new() };
+        if let Err(refusal) = client.check(&Command::Group(moving)).await
+            && refusal.code == Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE
+        {
+            stopped.push(name);
+        }
+    }
+    Ok(stopped)
+}
+
+async fn evict(session: &Session<'_>, node: &str) -> Result<(), Failure> {
+    if !session.output.is_json() {
+        print_owner_lists(session, node).await?;
+    }
+    session.client.evict_node(node).await?;
+    session.report_done(Reply::Done, format!("Node {node} is no longer in the cluster"));
+    Ok(())
+}
+
+/// The lists from which an eviction takes the node, before it does.
+async fn print_owner_lists(session: &Session<'_>, node: &str) -> Result<(), Failure> {
+    let client = &session.client;
+    let (nodes, groups, resources) = (client.nodes().await?, client.groups().await?, client.resources().await?);
+    let Some(name) = nodes.iter().find(|it| it.name.eq_ignore_ascii_case(node) || it.id.to_string() == node) else {
+        return Ok(());
+    };
+    let name = &name.name;
+    let groups = groups.iter().filter(|group| group.preferred_owners.contains(name));
+    // Where all nodes are possible owners there is no list.
+    let listed = |owners: &[String]| owners.len() < nodes.len() && owners.contains(name);
+    let resources = resources.iter().filter(|resource| listed(&resource.possible_owners));
+    let groups = groups.map(|group| format!("group \"{}\"", group.name));
+    let lists: Vec<String> = groups.chain(resources.map(|it| format!("resource \"{}\"", it.name))).collect();
+    if !lists.is_empty() {
+        let lists = lists.join(", ");
+        session.output.note(&format!("An eviction takes {name} from the owner lists of {lists}."));
+    }
+    Ok(())
+}

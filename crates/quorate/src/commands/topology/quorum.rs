@@ -1,0 +1,102 @@
+//! `quorate quorum`.
+
+use super::super::Session;
+use crate::args::topology::quorum::{QuorumCommand as Arguments, Witness};
+use crate::commands::storage::disk;
+use crate::exit_status::Failure;
+use crate::input::cloud_witness::parse_cloud_witness;
+use crate::output::Output;
+use crate::render;
+use crate::view::{DoneView, QuorumView};
+use client::{DiskPurpose, Reply, Severity};
+use jiff::Timestamp;
+use model::Win32Code;
+use std::path::Path;
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+
+/// A node that has just joined is given the key that opens the secret of a cloud a moment later.
+const SECRET_TIMEOUT: Duration = Duration::from_secs(3);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+    let client = &session.client;
+    match command {
+        Arguments::Force { .. } => unreachable!("it needs no cluster"),
+        Arguments::Show => {
+            let view = {
+                let cluster = client.cluster().await?;
+                QuorumView::new(&cluster, cluster.quorum, &client.nodes().await?)
+            };
+            session.output.print_result(&view, |page| render::quorum_page(page, &view));
+        }
+        Arguments::Set(Witness { file_share: Some(directory), .. }) => {
+            client.set_file_share_witness(&directory, session.global.timeout).await?;
+            report_witness(session, &directory).await;
+        }
+        Arguments::Set(Witness { cloud: Some(url), endpoint, .. }) => {
+            let found = parse_cloud_witness(&url, endpoint.as_deref(), |name| std::env::var(name).ok());
+            let (location, secret) = found.map_err(|why| Failure::usage(why).next("quorate quorum set --help"))?;
+            client.set_cloud_witness(&location, secret, session.global.timeout).await?;
+            report_witness(session, &url).await;
+        }
+        Arguments::Set(Witness { disk: Some(disk), .. }) => {
+            let set = async |disk: &str| {
+                client.set_disk_witness(disk, session.global.timeout).await.map(|()| disk.to_owned())
+            };
+            let disk = disk::with_online_disk(session, &disk, DiskPurpose::Witness, set).await?;
+            report_witness(session, &disk).await;
+        }
+        Arguments::Set(_) => {
+            client.remove_witness(session.global.timeout).await?;
+            session.report_done(Reply::Done, "Only the nodes vote");
+        }
+    }
+    Ok(())
+}
+
+async fn report_witness(session: &Session<'_>, location: &str) {
+    session.report_done(Reply::Done, format!("{location} is the witness"));
+    print_validation_warnings(session, "witness").await;
+}
+
+/// Something is set: what some node does not reach is said, and no failure.
+pub(crate) async fn print_validation_warnings(session: &Session<'_>, check: &str) {
+    let deadline = Instant::now() + SECRET_TIMEOUT;
+    loop {
+        let mut findings = session.client.validate().await.unwrap_or_default();
+        findings.retain(|it| it.check == check && it.severity() != Severity::Passed);
+        if findings.is_empty() || Instant::now() >= deadline {
+            for found in findings {
+                session.output.warn(&format!("{}: {}", found.node, found.text));
+            }
+            return;
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+}
+
+pub(crate) fn force(output: &Output, others_are_off: bool, settings: &Path) -> Result<(), Failure> {
+    if !others_are_off {
+        let message = "This node would go on alone, and what only the other nodes have would be lost; what they still run would run twice";
+        return Err(Failure::usage(message).next("quorate quorum force --others-are-off"));
+    }
+    let forced = service::force_quorum(settings)?;
+    let time = Timestamp::from_millisecond(forced.last_change.0 as i64).unwrap_or_default();
+    let service::ForcedNode { node, cluster, others, old_log, .. } = forced;
+    let mut message = format!(
+        "Node {node} is cluster {cluster} alone, as of {}; its log before is in {}. Start it: systemctl start quorate",
+        time.strftime("%Y-%m-%d %H:%M:%S UTC"),
+        old_log.display()
+    );
+    if !others.is_empty() {
+        message += &format!(
+            ". Add each of the others ({}) again: there `quorate node reset --force`, and `quorate node join-code` when its service has been \
+             started; here `quorate node evict NODE`, then `quorate node add NODE --address ADDRESS --code CODE`",
+            others.join(", ")
+        );
+    }
+    let view = DoneView::new(Win32Code::ERROR_SUCCESS, message);
+    output.print_result(&view, |_| view.message.clone());
+    Ok(())
+}

@@ -1,0 +1,54 @@
+//! `quorate affinity`.
+
+use super::super::Session;
+use crate::args::workloads::affinity::AffinityCommand as Arguments;
+use crate::commands::properties;
+use crate::exit_status::Failure;
+use crate::render;
+use crate::view::AffinityRuleView;
+use client::{Object, Reply};
+
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+    let client = &session.client;
+    match command {
+        Arguments::List => {
+            let views: Vec<_> = client.affinity_rules().await?.into_iter().map(AffinityRuleView::from).collect();
+            session.output.print_result(&views, |page| render::affinity_rule_list(page, &views));
+            Ok(())
+        }
+        Arguments::Show { rule } => show(session, &rule).await,
+        Arguments::Create { rule, kind, groups, enabled } => {
+            client.create_affinity_rule(&rule, kind.kind(), &groups, enabled).await?;
+            show(session, &rule).await
+        }
+        Arguments::Delete { rule } => {
+            client.delete_affinity_rule(&rule).await?;
+            session.report_done(Reply::Done, format!("Affinity rule {rule} is deleted"));
+            Ok(())
+        }
+        Arguments::Add { rule, groups } => {
+            for group in &groups {
+                // Before the first is added: a name may be mistyped.
+                client.group(group).await?;
+            }
+            for group in &groups {
+                client.add_group_to_affinity_rule(&rule, group).await?;
+            }
+            show(session, &rule).await
+        }
+        Arguments::Remove { rule, group } => {
+            client.remove_group_from_affinity_rule(&rule, &group).await?;
+            show(session, &rule).await
+        }
+        Arguments::Set { rule, set } => {
+            properties::set(session, Object::AffinityRule(&rule), &set, &format!("affinity rule {rule}")).await
+        }
+        Arguments::Properties { rule, which } => properties::list(session, Object::AffinityRule(&rule), which).await,
+    }
+}
+
+async fn show(session: &Session<'_>, rule: &str) -> Result<(), Failure> {
+    let view = AffinityRuleView::from(session.client.affinity_rule(rule).await?);
+    session.output.print_result(&view, |page| render::affinity_rule_page(page, &view));
+    Ok(())
+}

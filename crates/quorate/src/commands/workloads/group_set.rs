@@ -1,0 +1,136 @@
+//! `quorate group-set`, and `quorate group depend`.
+
+use super::super::Session;
+use crate::args::workloads::group_set::{GroupDependencyChange, GroupSetCommand as Arguments, SetDependencyChange};
+use crate::commands::properties;
+use crate::exit_status::Failure;
+use crate::render;
+use crate::view::{GroupSetView, GroupView};
+use client::{GroupDependency, Object};
+
+use serde::Serialize;
+
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+    let client = &session.client;
+    match command {
+        Arguments::List => list(session).await,
+        Arguments::Show { set } => show(session, &set).await,
+        Arguments::Create { name, groups } => create(session, &name, groups).await,
+        Arguments::Delete { set } => {
+            let sentence = format!("Group set {set} is deleted");
+            session.apply_change(client.delete_group_set(&set), sentence).await
+        }
+        Arguments::Rename { set, name } => {
+            let sentence = format!("Group set {set} is now called {name}");
+            session.apply_change(client.rename_group_set(&set, &name), sentence).await
+        }
+        Arguments::Add { set, groups } => {
+            for group in groups {
+                let sentence = format!("Group {group} is in group set {set}");
+                session.apply_change(client.add_to_group_set(&set, &group), sentence).await?;
+            }
+            Ok(())
+        }
+        Arguments::Remove { set, groups } => {
+            for group in groups {
+                let sentence = format!("Group {group} is not in group set {set} any more");
+                session.apply_change(client.remove_from_group_set(&set, &group), sentence).await?;
+            }
+            Ok(())
+        }
+        Arguments::Set { set, properties: assignments } => {
+            properties::set(session, Object::GroupSet(&set), &assignments, &format!("group set {set}")).await
+        }
+        Arguments::Properties { set, which } => properties::list(session, Object::GroupSet(&set), which).await,
+        Arguments::Depend { set, change } => depend(session, &set, change).await,
+    }
+}
+
+async fn list(session: &Session<'_>) -> Result<(), Failure> {
+    let views: Vec<GroupSetView> = session.client.group_sets().await?.into_iter().map(GroupSetView::from).collect();
+    session.output.print_result(&views, |page| render::group_set_list(page, &views));
+    Ok(())
+}
+
+async fn show(session: &Session<'_>, set: &str) -> Result<(), Failure> {
+    let view = GroupSetView::from(session.client.group_set(set).await?);
+    session.output.print_result(&view, |page| render::group_set_page(page, &view));
+    Ok(())
+}
+
+async fn create(session: &Session<'_>, name: &str, groups: Vec<String>) -> Result<(), Failure> {
+    let id = session.client.create_group_set(name).await?;
+    for group in groups {
+        session.client.add_to_group_set(&id.to_string(), &group).await?;
+    }
+    show(session, &id.to_string()).await
+}
+
+/// `group-set depend -o json`.
+#[derive(Serialize)]
+struct SetDependenciesView {
+    group_set: String,
+    /// Names of sets.
+    depends_on: Vec<String>,
+}
+
+async fn depend(session: &Session<'_>, set: &str, change: SetDependencyChange) -> Result<(), Failure> {
+    let client = &session.client;
+    match change {
+        SetDependencyChange { on: Some(expression), .. } => client.set_group_set_dependencies(set, &expression).await?,
+        SetDependencyChange { add: Some(provider), .. } | SetDependencyChange { other: Some(provider), .. } => {
+            client.add_group_set_dependency(set, &provider).await?
+        }
+        SetDependencyChange { remove: Some(provider), .. } => {
+            client.remove_group_set_dependency(set, &provider).await?;
+        }
+        _ => {}
+    }
+    let set = client.group_set(set).await?;
+    let view = SetDependenciesView { group_set: set.name, depends_on: set.depends_on };
+    session.output.print_result(&view, |_| match view.depends_on.as_slice() {
+        [] => format!("{} starts after no other set.", view.group_set),
+        sets => format!("{} starts after {}", view.group_set, sets.join(", ")),
+    });
+    Ok(())
+}
+
+/// `group depend -o json`.
+#[derive(Serialize)]
+struct GroupDependenciesView {
+    group: String,
+    /// Names of groups.
+    depends_on: Vec<String>,
+    /// Name of a group set.
+    depends_on_set: Option<String>,
+}
+
+pub(crate) async fn depend_group(
+    session: &Session<'_>,
+    group: String,
+    change: GroupDependencyChange,
+) -> Result<(), Failure> {
+    let change = match change {
+        GroupDependencyChange { on: Some(expression), .. } => Some(GroupDependency::Set { expression }),
+        GroupDependencyChange { add: Some(provider), .. } | GroupDependencyChange { other: Some(provider), .. } => {
+            Some(GroupDependency::Add { provider })
+        }
+        GroupDependencyChange { remove: Some(provider), .. } => Some(GroupDependency::Remove { provider }),
+        GroupDependencyChange { add_set: Some(set), .. } => Some(GroupDependency::AddSet { set }),
+        GroupDependencyChange { remove_set, .. } => remove_set.map(|set| GroupDependency::RemoveSet { set }),
+    };
+    if let Some(change) = change {
+        session.client.change_group_dependency(&group, change).await?;
+    }
+    let GroupView { name, depends_on, depends_on_set, .. } = session.client.group(&group).await?.into();
+    let view = GroupDependenciesView { group: name, depends_on, depends_on_set };
+    session.output.print_result(&view, |_| {
+        let set = view.depends_on_set.iter().map(|set| format!("group set {set}"));
+        let all: Vec<String> = view.depends_on.iter().cloned().chain(set).collect();
+        match all.is_empty() {
+            true => format!("{} starts after no other group.", view.group),
+            false => format!("{} starts after {}", view.group, all.join(", ")),
+        }
+    });
+    Ok(())
+}

@@ -1,0 +1,9 @@
+//! Commands for groups, resources, roles and their placement.
+
+pub(crate) mod affinity;
+pub(crate) mod checkpoint;
+pub(crate) mod group;
+pub(crate) mod group_set;
+pub(crate) mod resource;
+pub(crate) mod resource_type;
+pub(crate) mod role;

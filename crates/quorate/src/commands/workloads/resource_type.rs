@@ -1,0 +1,71 @@
+//! `quorate resource-type`.
+
+use super::super::Session;
+use crate::args::Command;
+use crate::args::workloads::resource_type::ResourceTypeCommand as Arguments;
+use crate::commands::properties;
+use crate::exit_status::Failure;
+use crate::output::Output;
+use crate::view::{AgentView, ResourceTypeView};
+use crate::{render, type_test};
+use client::Object;
+use std::path::Path;
+
+/// What needs no cluster; `None` for all other commands.
+pub(crate) fn run_locally(command: &Command, output: &Output) -> Option<Result<(), Failure>> {
+    match command {
+        Command::ResourceType(Arguments::List { agents: true }) => {
+            let views: Vec<AgentView> = ocf::installed().into_iter().map(AgentView::from).collect();
+            output.print_result(&views, |page| render::agent_list(page, &views));
+            Some(Ok(()))
+        }
+        Command::ResourceType(Arguments::Test { subject, name, properties }) => {
+            Some(type_test::run(subject, name.as_deref(), properties, output))
+        }
+        _ => None,
+    }
+}
+
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+    let client = &session.client;
+    match command {
+        Arguments::Test { .. } => unreachable!("it needs no cluster"),
+        Arguments::List { .. } => {
+            let types = session.client.resource_types().await?;
+            let views: Vec<ResourceTypeView> = types.into_iter().map(ResourceTypeView::from).collect();
+            session.output.print_result(&views, |page| render::resource_type_list(page, &views));
+            Ok(())
+        }
+        Arguments::Show { type_name } => show(session, &type_name).await,
+        Arguments::Create { type_name, dll_name, display_name, looks_alive_ms, is_alive_ms } => {
+            let display_name = display_name.unwrap_or_else(|| type_name.clone());
+            let dll_name = absolute_library_path(dll_name);
+            client.create_resource_type(&type_name, &display_name, &dll_name, looks_alive_ms, is_alive_ms).await?;
+            show(session, &type_name).await
+        }
+        Arguments::Delete { type_name } => {
+            let sentence = format!("Resource type {type_name} is deleted");
+            session.apply_change(client.delete_resource_type(&type_name), sentence).await
+        }
+        Arguments::Set { type_name, set } => {
+            let label = format!("resource type {type_name}");
+            properties::set(session, Object::ResourceType(&type_name), &set, &label).await
+        }
+        Arguments::Properties { type_name, which } => {
+            properties::list(session, Object::ResourceType(&type_name), which).await
+        }
+    }
+}
+
+/// The services look for a library elsewhere than in the user's folder. What is no file here is passed on as it is: other nodes may have it.
+fn absolute_library_path(given: String) -> String {
+    let is_library = (given.contains('/') || given.ends_with(".so")) && Path::new(&given).is_file();
+    let absolute = std::path::absolute(&given).ok().filter(|_| is_library);
+    absolute.and_then(|path| path.into_os_string().into_string().ok()).unwrap_or(given)
+}
+
+async fn show(session: &Session<'_>, type_name: &str) -> Result<(), Failure> {
+    let view = ResourceTypeView::from(session.client.resource_type(type_name).await?);
+    session.output.print_result(&view, |page| render::resource_type_page(page, &view));
+    Ok(())
+}

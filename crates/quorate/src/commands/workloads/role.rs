@@ -1,0 +1,181 @@
+//! `quorate role`: makes the objects of a plan one after the other, and takes all of them away when one is refused.
+
+use super::super::Session;
+use super::{group, resource};
+use crate::args::properties::Assignment;
+use crate::args::workloads::role::{Role, RoleCommand};
+use crate::commands::storage::disk;
+use crate::exit_status::Failure;
+use crate::input::property_value;
+use crate::render;
+use crate::role::{PlannedResource, RolePlan, plan, role_of};
+use crate::view::RolePlanView;
+use crate::wait::{self, GroupGoal};
+use client::{Command, NewDisk, ObjectKind, Reply, ResourceView, find_disk};
+use model::property::{self, Access, Property};
+use model::{GroupId, Guid, NodeId, Win32Code, fold, near_name, shell_word};
+use proto::command::types::GroupCommand;
+use resource_types::{BuiltInType, DISK_ID, PHYSICAL_DISK};
+
+pub(crate) async fn run(session: &Session<'_>, command: RoleCommand) -> Result<(), Failure> {
+    let RoleCommand::Create(kind) = command;
+    let (mut plan, role) = (plan(&kind)?, role_of(&kind));
+    check(session, &plan).await?;
+    let spare = resolve_disk(session, &mut plan, role).await?;
+    if role.dry_run {
+        let view = RolePlanView::from(&plan);
+        session.output.print_result(&view, |page| render::role_plan_page(page, &view));
+        return Ok(());
+    }
+    let group = create(session, &plan, role, spare).await?;
+    if role.offline {
+        return group::show(session, &group).await;
+    }
+    match session.client.online_group(&group, None).await {
+        // One that does not come online stays: its log says why, and a property may be all that is wrong.
+        Ok(reply) => group::run_operation(session, &group, async { Ok(reply) }, GroupGoal::Online(None)).await,
+        Err(refusal) => Err(roll_back(session, &plan, &group, refusal.into()).await),
+    }
+}
+
+/// A disk that the role takes from Available Storage.
+struct SpareDisk {
+    resource: ResourceView,
+    desired: NewDisk,
+}
+
+/// Has the plan name its disk as the nodes do. A role may be prepared for a disk that is not connected yet.
+async fn resolve_disk(session: &Session<'_>, plan: &mut RolePlan, role: &Role) -> Result<Option<SpareDisk>, Failure> {
+    let planned = plan.resources.iter_mut().find(|resource| resource.type_name == PHYSICAL_DISK);
+    let (Some(planned), Some(disk_arg)) = (planned, &role.disk) else { return Ok(None) };
+    let disks = session.client.disks().await?.disks;
+    let disk = match find_disk(&disks, disk_arg) {
+        Err(refusal)
+            if refusal.code == Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED && (role.offline || role.dry_run) =>
+        {
+            session.output.warn(&format!(
+                "no node sees a disk {disk_arg}; its {DISK_ID} has to be the ID from `quorate disk list`"
+            ));
+            return Ok(None);
+        }
+        found => found?,
+    };
+    for property in planned.properties.iter_mut().filter(|property| property.name == DISK_ID) {
+        property.text = Some(disk.id.clone());
+    }
+    let (name, mounts) = (Some(planned.name.clone()), role.mount.iter().cloned().collect());
+    let desired = NewDisk { id: disk.id.clone(), name, mounts, ..NewDisk::default() };
+    Ok(disk::spare_resource(session, disk).await?.map(|resource| SpareDisk { resource, desired }))
+}
+
+/// Whatever can be known to be refused before anything is made.
+async fn check(session: &Session<'_>, plan: &RolePlan) -> Result<(), Failure> {
+    let client = &session.client;
+    let status = client.status().await?;
+    let (id, name) = (GroupId(Guid([0xFF; 16])), plan.group.clone());
+    let create = GroupCommand::Create { id, name, group_type: plan.group_type, owner: NodeId(status.node_id) };
+    client.check(&Command::Group(create)).await?;
+    let level = client.cluster().await?.functional_level;
+    for resource in &plan.resources {
+        let built_in = resource_types::find(resource.type_name);
+        if let Some(needed) = built_in.map(|known| u32::from(known.level)).filter(|needed| *needed > level) {
+            return Err(level_too_low(&format!("The resource type {}", resource.type_name), needed));
+        }
+        client.resource_type(resource.type_name).await?;
+        if client.resource(&resource.name).await.is_ok() {
+            let message = format!("There is a resource {:?} already", resource.name);
+            let next = format!("quorate resource show {}", shell_word(&resource.name));
+            return Err(Failure::refused(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(next));
+        }
+        resource.properties.iter().try_for_each(|assignment| check_property(resource, assignment, level))?;
+    }
+    Ok(())
+}
+
+fn check_property(resource: &PlannedResource, assignment: &Assignment, level: u32) -> Result<(), Failure> {
+    let name = &assignment.name;
+    let private = || resource_types::find(resource.type_name).into_iter().flat_map(BuiltInType::properties);
+    let common = property::find(property::table(ObjectKind::Resource), name);
+    // As `resource set` chooses: the common name of a resource is read-only, and that of a Network Name is set by its user.
+    let private_row = private().find(|row| fold::equals(row.name, name));
+    let Some(row): Option<&'static Property> =
+        common.filter(|row| row.access != Access::ReadOnly).or(private_row).or(common)
+    else {
+        let near = near_name(name, private().map(|row| row.name));
+        let near = near.map_or(String::new(), |near| format!("; did you mean {near}?"));
+        let message = format!("No {} has a property {name:?}{near}", resource.type_name);
+        let next = format!("quorate resource-type properties {} --private", shell_word(resource.type_name));
+        return Err(Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next(next));
+    };
+    if row.level > level {
+        return Err(level_too_low(&format!("{} of {}", row.name, resource.name), row.level));
+    }
+    let text =
+        assignment.text.as_deref().ok_or_else(|| Failure::usage(format!("{0} needs a value: {0}=VALUE", row.name)))?;
+    let value = property_value::parse_known(row, &[text])?;
+    property::check(row, &value).map_err(|refused| Failure::from(model::Refusal::from(refused)))
+}
+
+fn level_too_low(what: &str, level: u32) -> Failure {
+    let message = format!("{what} needs functional level {level}");
+    Failure::refused(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate cluster upgrade --check")
+}
+
+/// Answers the id of the group.
+async fn create(
+    session: &Session<'_>,
+    plan: &RolePlan,
+    role: &Role,
+    spare: Option<SpareDisk>,
+) -> Result<String, Failure> {
+    let client = &session.client;
+    let owner = match &role.owner {
+        Some(node) => client.node(node).await?.id,
+        None => client.status().await?.node_id,
+    };
+    let group = client.create_group_on(&plan.group, plan.group_type, NodeId(owner)).await?.to_string();
+    match create_resources(session, plan, &group, spare).await {
+        Ok(()) => Ok(group),
+        Err(failure) => Err(roll_back(session, plan, &group, failure).await),
+    }
+}
+
+async fn create_resources(
+    session: &Session<'_>,
+    plan: &RolePlan,
+    group: &str,
+    spare: Option<SpareDisk>,
+) -> Result<(), Failure> {
+    let client = &session.client;
+    let mut ids = Vec::new();
+    for resource in &plan.resources {
+        if let Some(spare) = spare.as_ref().filter(|_| resource.type_name == PHYSICAL_DISK) {
+            ids.push(spare.resource.id.clone());
+            continue;
+        }
+        let id = client.create_resource(group, &resource.name, resource.type_name, false).await?.to_string();
+        resource::set_initial_properties(session, &id, resource.properties.clone()).await?;
+        ids.push(id);
+    }
+    // After all that may be refused, because undoing the role would delete its resource.
+    if let Some(SpareDisk { resource, desired }) = spare {
+        client.assign_disk(&resource, NewDisk { group: Some(group.to_owned()), ..desired }).await?;
+    }
+    for (resource, id) in plan.resources.iter().zip(&ids).filter(|(resource, _)| !resource.dependencies.is_empty()) {
+        client.set_dependencies(id, &plan.expression(resource, |index| ids[index].clone())).await?;
+    }
+    Ok(())
+}
+
+/// Gives back why it is undone.
+async fn roll_back(session: &Session<'_>, plan: &RolePlan, group: &str, cause: Failure) -> Failure {
+    let deleted = match session.client.delete_group(group, true).await {
+        Ok(Reply::Pending) => wait::group_deleted(session, &plan.group, group).await,
+        response => response.map(drop).map_err(Failure::from),
+    };
+    if deleted.is_err() {
+        let next = format!("quorate group delete {} --force", shell_word(&plan.group));
+        session.output.warn(&format!("what was made of {} before that could not be deleted: {next}", plan.group));
+    }
+    cause
+}

@@ -1,0 +1,19 @@
+//! Text files that are named on the command line.
+
+use crate::exit_status::Failure;
+use model::{Win32Code, saved_text};
+use std::io::Read;
+use std::path::Path;
+
+/// The text of a file, or of standard input for `-`. One in another encoding is refused by its line.
+pub(crate) fn read(file: &Path) -> Result<String, Failure> {
+    let mut bytes = Vec::new();
+    let read = if file == Path::new("-") {
+        std::io::stdin().read_to_end(&mut bytes).map(drop)
+    } else {
+        std::fs::read(file).map(|content| bytes = content)
+    };
+    read.map_err(|error| Failure::io(format!("{} cannot be read", file.display()), &error))?;
+    saved_text(&bytes)
+        .map_err(|why| Failure::refused(Win32Code::ERROR_INVALID_DATA, format!("{} {why}", file.display())))
+}

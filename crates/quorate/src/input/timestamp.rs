@@ -1,0 +1,66 @@
+//! Times as they are typed: `2h`, `yesterday`, `2026-01-31 14:00`. In UTC, in which events are shown.
+
+use jiff::civil::{Date, DateTime, Time};
+use jiff::tz::TimeZone;
+use jiff::{Span, Timestamp, ToSpan};
+
+/// A moment, or so long before now.
+pub(crate) fn parse(text: &str) -> Result<Timestamp, String> {
+    parse_at(text, Timestamp::now())
+}
+
+fn parse_at(text: &str, now: Timestamp) -> Result<Timestamp, String> {
+    let text = text.trim();
+    let today = now.to_zoned(TimeZone::UTC).date();
+    let at = |moment: DateTime| moment.to_zoned(TimeZone::UTC).map(|zoned| zoned.timestamp()).ok();
+    let named = match text.to_lowercase().as_str() {
+        "now" => Some(now),
+        "today" => at(today.into()),
+        "yesterday" => today.checked_sub(1.day()).ok().and_then(|day| at(day.into())),
+        _ => None,
+    };
+    let ago = || {
+        let ago = text.strip_suffix("ago").unwrap_or(text).trim().trim_start_matches('-');
+        // 00:48:45 is a time of the day, and no 48 minutes.
+        let span = ago.parse::<Span>().ok().filter(|_| ago != text || !text.contains(':'))?;
+        now.to_zoned(TimeZone::UTC).checked_sub(span).ok().map(|zoned| zoned.timestamp())
+    };
+    let time_of_day = || text.parse::<Time>().ok().and_then(|time| at(today.to_datetime(time)));
+    let found = named
+        .or_else(|| text.parse::<Timestamp>().ok())
+        .or_else(ago)
+        .or_else(|| text.parse::<DateTime>().ok().and_then(at))
+        .or_else(|| text.parse::<Date>().ok().and_then(|date| at(date.into())))
+        .or_else(time_of_day);
+    found.ok_or_else(|| format!("{text:?} is no time such as 2h, yesterday, 14:00 or \"2026-01-31 14:00\" (UTC)"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_absolute_and_relative_times() {
+        let now: Timestamp = "2026-03-01T12:30:00Z".parse().expect("a time");
+        for (text, expected) in [
+            ("now", "2026-03-01T12:30:00Z"),
+            ("Today", "2026-03-01T00:00:00Z"),
+            ("yesterday", "2026-02-28T00:00:00Z"),
+            ("2h", "2026-03-01T10:30:00Z"),
+            ("90m", "2026-03-01T11:00:00Z"),
+            ("-1d", "2026-02-28T12:30:00Z"),
+            ("2 hours ago", "2026-03-01T10:30:00Z"),
+            ("2026-01-31", "2026-01-31T00:00:00Z"),
+            ("2026-01-31 14:00", "2026-01-31T14:00:00Z"),
+            ("2026-01-31 14:00:07.5", "2026-01-31T14:00:07.5Z"),
+            ("2026-01-31T14:00:00+01:00", "2026-01-31T13:00:00Z"),
+            ("09:15", "2026-03-01T09:15:00Z"),
+            ("00:48:45", "2026-03-01T00:48:45Z"),
+        ] {
+            assert_eq!(parse_at(text, now).map(|time| time.to_string()), Ok(expected.to_owned()), "{text}");
+        }
+        for bad in ["", "soon", "31.01.2026", "25:00", "25:00:00"] {
+            assert!(parse_at(bad, now).is_err(), "{bad}");
+        }
+    }
+}

@@ -1,0 +1,118 @@
+//! Keys for updates of the DNS (TSIG), in the files that the tools of name servers write: `tsig-keygen` and `ddns-confgen` of BIND, `keymgr` of Knot,
+//! and the one line `hmac-sha256:NAME:SECRET` that `nsupdate` and `kdig` take.
+
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+use client::DnsKey;
+
+/// What the tools take for a key that does not say it.
+const DEFAULT_ALGORITHM: &str = "hmac-sha256";
+
+/// An error says what is wrong with the text.
+pub(crate) fn parse(text: &str) -> Result<DnsKey, String> {
+    let tokens = tokenize(text);
+    let (name, algorithm, secret) = match tokens.as_slice() {
+        [line] => parse_line(line)?,
+        tokens => parse_statements(tokens)?,
+    };
+    let name = name.trim_end_matches('.').to_owned();
+    let secret = BASE64_STANDARD.decode(&secret).map_err(|_| "the secret of the key is not in Base64".to_owned())?;
+    if name.is_empty() || secret.is_empty() {
+        return Err("the key has no name, or no secret".into());
+    }
+    Ok(DnsKey { name, algorithm, secret })
+}
+
+/// Without comments and punctuation.
+fn tokenize(text: &str) -> Vec<String> {
+    let mut rest = String::with_capacity(text.len());
+    let mut text = text;
+    while let Some((before, comment)) = text.split_once("/*") {
+        rest.push_str(before);
+        text = comment.split_once("*/").map_or("", |(_, after)| after);
+    }
+    rest.push_str(text);
+    // A secret may have slashes, and no spaces before them.
+    let line = |line: &'_ str| line.split('#').next().unwrap_or("").split(" //").next().unwrap_or("").to_owned();
+    let lines = rest.lines().filter(|line| !line.trim_start().starts_with("//")).map(line);
+    let is_separator = |c: char| c.is_whitespace() || matches!(c, '"' | '\'' | ';' | '{' | '}');
+    lines
+        .flat_map(|line| {
+            line.split(is_separator).filter(|word| !word.is_empty()).map(str::to_owned).collect::<Vec<_>>()
+        })
+        .collect()
+}
+
+type KeyParts = (String, String, String);
+
+fn parse_line(line: &str) -> Result<KeyParts, String> {
+    match line.split(':').collect::<Vec<_>>().as_slice() {
+        [algorithm, name, secret] => Ok(((*name).into(), (*algorithm).into(), (*secret).into())),
+        [name, secret] => Ok(((*name).into(), DEFAULT_ALGORITHM.into(), (*secret).into())),
+        _ => Err(format_error()),
+    }
+}
+
+/// `key "NAME" { algorithm ...; secret ...; };`, or the same as YAML.
+fn parse_statements(tokens: &[String]) -> Result<KeyParts, String> {
+    let (mut name, mut algorithm, mut secret) = (String::new(), DEFAULT_ALGORITHM.to_owned(), None);
+    let mut tokens = tokens.iter();
+    while let Some(word) = tokens.next() {
+        let mut value = || tokens.next().cloned().ok_or_else(format_error);
+        match word.trim_end_matches(':').to_ascii_lowercase().as_str() {
+            // In YAML the dash of a list follows, and then `id`.
+            "key" | "id" => name = value()?,
+            "algorithm" => algorithm = value()?,
+            "secret" if secret.is_some() => return Err("it has several keys: leave only the one to use".into()),
+            "secret" => secret = Some(value()?),
+            _ => {}
+        }
+    }
+    Ok((name, algorithm, secret.ok_or_else(format_error)?))
+}
+
+fn format_error() -> String {
+    "it has no key as `tsig-keygen NAME` writes it".into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SECRET: &str = "3q2+7/8//w==";
+
+    #[track_caller]
+    fn check(text: &str, algorithm: &str) {
+        let text = text.replace("SECRET", SECRET);
+        let key = parse(&text).unwrap_or_else(|why| panic!("{why}: {text}"));
+        assert_eq!((key.name.as_str(), key.algorithm.as_str()), ("quorate", algorithm), "{text}");
+        assert_eq!(key.secret, [0xDE, 0xAD, 0xBE, 0xEF, 0xFF, 0x3F, 0xFF], "{text}");
+    }
+
+    #[test]
+    fn parses_the_formats_of_bind_and_knot() {
+        check("key \"quorate\" {\n\talgorithm hmac-sha512;\n\tsecret \"SECRET\";\n};\n", "hmac-sha512");
+        let with_help = "# To activate this key, place the following in named.conf, and\n# in a separate keyfile\nkey \"quorate\" {\n\
+                         \talgorithm hmac-sha256;\n\tsecret \"SECRET\"; // ours\n};\n\n# update-policy {\n#\tgrant quorate zonesub ANY;\n";
+        check(with_help, "hmac-sha256");
+        check("/* key \"old\" { secret \"eA==\"; }; */\nKEY quorate { Secret SECRET; };", "hmac-sha256");
+        check(
+            "# hmac-sha256:quorate:SECRET\nkey:\n  - id: quorate.\n    algorithm: hmac-sha384\n    secret: SECRET\n",
+            "hmac-sha384",
+        );
+        check("hmac-sha256:quorate:SECRET\n", "hmac-sha256");
+        check("quorate:SECRET", "hmac-sha256");
+    }
+
+    #[test]
+    fn invalid_keys_are_refused_with_a_reason() {
+        let why = |text: &str| parse(text).err().unwrap_or_default();
+        let two = "key a { secret \"eA==\"; }; key b { secret \"eA==\"; };";
+        assert!(why(two).contains("several"));
+        for invalid in ["", "quorate", "zone example.org { type primary; };", "key a {", "key a { secret"] {
+            assert!(why(invalid).contains("tsig-keygen"), "{invalid}: {}", why(invalid));
+        }
+        assert!(why("key a { secret \"not base64!\"; };").contains("Base64"));
+        assert!(why("a:").contains("no secret"));
+    }
+}

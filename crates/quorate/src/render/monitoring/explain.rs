@@ -1,0 +1,78 @@
+//! `explain`: what matters most comes first, and a command that helps last.
+
+use super::super::{Cell, Column, Page};
+use super::event::short_time;
+use crate::render::table;
+use crate::render::text::{format_duration, printable};
+use crate::view::{EventKindView, EventView, ExplanationView, StatementView};
+
+pub(crate) fn explanation_page(page: &Page, view: &ExplanationView) -> String {
+    let mut text = format!("{}\n", printable(&view.summary));
+    let nodes = if view.kind == Some("network") { "Its interfaces" } else { "Other nodes" };
+    // Something is always missing of an earlier time, and nothing of now.
+    let is_past = !view.not_recorded.is_empty();
+    let [obstacles, placement, ahead] = match is_past {
+        true => ["What stood in the way", "Why it was there", "What came next"],
+        false => ["What stands in the way", "Why it is there", "What comes next"],
+    };
+    let sentence = |statement: &StatementView| sentence(statement, is_past);
+    add_section(&mut text, obstacles, view.obstacles.iter().map(sentence));
+    add_section(&mut text, placement, view.placed.iter().map(sentence));
+    add_section(&mut text, nodes, view.nodes.iter().map(sentence));
+    add_section(&mut text, ahead, view.ahead.iter().map(sentence));
+    if !view.chain.is_empty() {
+        // A cluster may be well again.
+        let title = if view.kind == Some("cluster") { "The latest trouble" } else { "How it came to this" };
+        text.push_str(&format!("\n{title}:\n"));
+        text.push_str(&chain(page, &view.chain));
+    }
+    add_section(&mut text, "Not recorded", view.not_recorded.iter().map(|gap| printable(gap).into_owned()));
+    for other in &view.others {
+        text.push_str(&format!("\nThere is a {other} with this name too: --kind {other}\n"));
+    }
+    for (position, next) in view.next.iter().enumerate() {
+        text.push_str(&format!("{}{}\n", if position == 0 { "\nnext:  " } else { "       " }, printable(next)));
+    }
+    text
+}
+
+/// `in 5 s: Resource "app" is started again. [policies 5.2]`, or `5 s later: `.
+fn sentence(statement: &StatementView, is_past: bool) -> String {
+    let when = match statement.in_ms {
+        None => String::new(),
+        Some(ms) if is_past => format!("{} later: ", format_duration(ms)),
+        Some(ms) => format!("in {}: ", format_duration(ms)),
+    };
+    let rule = statement.rule.as_ref().map_or(String::new(), |rule| format!(" [{rule}]"));
+    format!("{when}{}{rule}", printable(&statement.text))
+}
+
+fn add_section(text: &mut String, title: &str, lines: impl Iterator<Item = String>) {
+    for (position, line) in lines.enumerate() {
+        if position == 0 {
+            text.push_str(&format!("\n{title}:\n"));
+        }
+        text.push_str(&format!("  {line}\n"));
+    }
+}
+
+/// With their numbers, for `quorate events --explain`.
+fn chain(page: &Page, events: &[EventView]) -> String {
+    let columns =
+        [Column::fixed("TIME (UTC)"), Column::name("OBJECT"), Column::fixed("EVENT"), Column::name("WHAT HAPPENED")];
+    let row = |event: &EventView| {
+        let number = event.number.map_or("-".to_owned(), |number| number.to_string());
+        vec![
+            Cell::new(short_time(&event.time)),
+            Cell::new(event.subject_name.as_deref().unwrap_or("-")),
+            Cell::new(number),
+            Cell::coloured_as(&event.level, event.text.trim_end_matches('.')),
+        ]
+    };
+    table(page, &columns, &events.iter().map(row).collect::<Vec<_>>())
+}
+
+pub(crate) fn event_kind_page(_: &Page, view: &EventKindView) -> String {
+    let EventKindView { number, meaning: description, cause, action } = view;
+    format!("Event {number}: {description}\n\nCause: {cause}\nWhat to do: {action}\n")
+}

@@ -1,0 +1,100 @@
+//! `status`: one screen that begins with what matters most.
+
+use super::super::{Cell, Column, Page};
+use super::event::short_time;
+use crate::render::table;
+use crate::render::text::printable;
+use crate::view::{FindingView, Held, NodeView, OverviewView, Problem};
+use jiff::Timestamp;
+use model::NodeState;
+use std::collections::BTreeMap;
+
+/// Of one list: all of them together fit a screen.
+const LINES_MAX: usize = 16;
+
+pub(crate) fn overview_page(page: &Page, view: &OverviewView) -> String {
+    let mut text = format!("{}\n\n", quorum_sentence(view));
+    let columns = [Column::name("NODE"), Column::fixed("STATE"), Column::fixed("GROUPS")];
+    // Of many, those that are like the others are only counted.
+    let (shown, omitted): (Vec<_>, Vec<_>) =
+        view.nodes.iter().partition(|node| view.nodes.len() <= LINES_MAX || node.state != NodeState::Up.name());
+    let row = |node: &&NodeView| vec![Cell::new(&node.name), Cell::state(&node.state), Cell::number(node.groups.len())];
+    text.push_str(&table(page, &columns, &shown.iter().map(row).collect::<Vec<_>>()));
+    if !omitted.is_empty() {
+        text.push_str(&format!("{} other nodes are Up\n", omitted.len()));
+    }
+    add_list(&mut text, "Not as wanted", view.problems.iter().map(problem_sentence));
+    add_list(&mut text, "Held by an administrator", view.held.iter().map(held_sentence));
+    add_list(&mut text, "Warnings", view.service.warnings.iter().cloned().chain(finding_lines(&view.findings)));
+    if let Some(next) = &view.next {
+        text.push_str(&format!("\nnext:  {next}\n"));
+    }
+    if view.as_wanted {
+        text.push_str("\nEverything runs as wanted.\n");
+    }
+    text
+}
+
+/// The same finding of several nodes is one line.
+fn finding_lines(findings: &[FindingView]) -> Vec<String> {
+    let mut nodes: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for finding in findings {
+        nodes.entry(&finding.text).or_default().extend(finding.node.as_deref());
+    }
+    let line = |(text, nodes): (&str, Vec<&str>)| match nodes.as_slice() {
+        [] => text.to_owned(),
+        nodes => format!("{}: {text}", nodes.join(", ")),
+    };
+    nodes.into_iter().map(line).collect()
+}
+
+fn add_list(text: &mut String, title: &str, lines: impl Iterator<Item = String>) {
+    let lines: Vec<String> = lines.collect();
+    if lines.is_empty() {
+        return;
+    }
+    text.push_str(&format!("\n{title}:\n"));
+    lines.iter().take(LINES_MAX).for_each(|line| text.push_str(&format!("  {}\n", printable(line))));
+    if lines.len() > LINES_MAX {
+        text.push_str(&format!("  and {} more; `quorate status -o json` has all\n", lines.len() - LINES_MAX));
+    }
+}
+
+/// Says which loss would end the quorum, which an administrator has to know before work on a node.
+fn quorum_sentence(view: &OverviewView) -> String {
+    let (cluster, up, voters) = (&view.service.cluster_name, view.voters_up.len(), view.voters);
+    if !view.quorum {
+        let (needed, votes) = (view.votes.votes_needed, view.votes.votes);
+        let node = &view.service.node_name;
+        return format!(
+            "Cluster {cluster} has no quorum: {node} reaches {up} of {voters} voting nodes, itself included, and needs {needed} of {votes} votes"
+        );
+    }
+    let tolerance = match view.votes.decisive.as_slice() {
+        [] => format!("the loss of {} of them would end it", view.losses_left + 1),
+        [only] => format!("the loss of {only} would end it"),
+        all => format!("the loss of any of them ({}) would end it", all.join(", ")),
+    };
+    let witness = view.votes.witness.as_ref().is_some_and(|witness| witness.votes);
+    let witness = if witness { " beside a witness" } else { "" };
+    format!("Cluster {cluster} has quorum: {up} of {voters} voting nodes are up{witness}, and {tolerance}")
+}
+
+pub(crate) fn problem_sentence(problem: &Problem) -> String {
+    let Problem { kind, name, state, cause } = problem;
+    let because = cause.as_ref().map_or(String::new(), |cause| format!(": {cause}"));
+    format!("{kind} {name} is {state}{because}")
+}
+
+fn held_sentence(held: &Held) -> String {
+    let since = held.since.as_ref().map_or(String::new(), |since| format!(" since {} UTC", short_time(since)));
+    format!("{} {} is {}{since}", held.kind, held.name, held.how)
+}
+
+/// What stands above an answer that may be old.
+pub(crate) fn no_quorum_line(time: &str) -> String {
+    let Ok(time) = time.parse::<Timestamp>() else { return "no quorum, and nothing is known".to_owned() };
+    let today = Timestamp::now().strftime("%Y-%m-%d").to_string() == time.strftime("%Y-%m-%d").to_string();
+    let time_format = if today { "%H:%M:%S" } else { "%Y-%m-%d %H:%M:%S" };
+    format!("no quorum, last known state of {} UTC", time.strftime(time_format))
+}

@@ -1,0 +1,73 @@
+//! Disks.
+
+use super::super::{Cell, Column, Page, or_dash};
+use crate::render::table;
+use crate::view::{DiskView, FileSystemView};
+
+pub(crate) fn disk_list(page: &Page, disks: &[DiskView]) -> String {
+    if disks.is_empty() {
+        return "No node sees a disk.".to_owned();
+    }
+    let columns = [
+        Column::name("DISK"),
+        Column::fixed("SIZE"),
+        Column::name("FILE SYSTEMS"),
+        Column::name("SEEN AS"),
+        Column::name("RESERVED BY"),
+        Column::cause("STATUS"),
+    ];
+    let row = |disk: &DiskView| {
+        let paths: Vec<String> = disk.paths.iter().map(|path| format!("{} {}", path.node, path.device)).collect();
+        let file_systems: Vec<String> = disk.file_systems.iter().map(file_system).collect();
+        vec![
+            Cell::new(or_dash(disk.id.as_deref())),
+            Cell::new(size(disk.size_bytes)),
+            Cell::new(or_dash(Some(file_systems.join(", ").as_str()).filter(|all| !all.is_empty()))),
+            Cell::new(paths.join(", ")),
+            Cell::new(or_dash(disk.reserved_by.as_deref())),
+            status(disk),
+        ]
+    };
+    table(page, &columns, &disks.iter().map(row).collect::<Vec<_>>())
+}
+
+/// `2 xfs data`: partition, type and label.
+fn file_system(found: &FileSystemView) -> String {
+    let partition = if found.partition == 0 { String::new() } else { format!("{} ", found.partition) };
+    let label = found.label.as_deref().map_or(String::new(), |label| format!(" {label}"));
+    format!("{partition}{}{label}", found.kind)
+}
+
+fn status(disk: &DiskView) -> Cell {
+    match (&disk.resource, disk.obstacle()) {
+        (Some(resource), None) => Cell::coloured_as("Online", resource),
+        (Some(resource), Some(obstacle)) => Cell::coloured_as("Warning", &format!("{resource}; {obstacle}")),
+        (None, Some(obstacle)) => Cell::new(obstacle),
+        (None, None) if disk.available => Cell::new("available"),
+        (None, None) if disk.reserved_by.is_some() => Cell::new("it is reserved"),
+        (None, None) if disk.takes_reservations == Some(false) => Cell::new("it takes no reservations"),
+        (None, None) => Cell::new("it is not known whether it takes reservations"),
+    }
+}
+
+/// In the units of those who sell disks.
+fn size(bytes: u64) -> String {
+    let units = [(1_000_000_000_000, "TB"), (1_000_000_000, "GB"), (1_000_000, "MB"), (1_000, "kB")];
+    let (unit, name) = units.into_iter().find(|(unit, _)| bytes >= *unit).unwrap_or((1, "B"));
+    let (whole, tenth) = (bytes / unit, bytes % unit * 10 / unit);
+    if whole < 10 && tenth > 0 { format!("{whole}.{tenth} {name}") } else { format!("{whole} {name}") }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::size;
+
+    #[test]
+    fn sizes_are_abbreviated() {
+        for (bytes, expected) in
+            [(512, "512 B"), (1_500_000_000, "1.5 GB"), (20_000_000_000, "20 GB"), (4_000_787_030_016, "4 TB")]
+        {
+            assert_eq!(size(bytes), expected);
+        }
+    }
+}

@@ -1,0 +1,7 @@
+//! Text output of the commands for the cluster, its nodes, quorum and networks.
+
+pub(crate) mod cluster;
+pub(crate) mod dns;
+pub(crate) mod network;
+pub(crate) mod node;
+pub(crate) mod quorum;

@@ -1,0 +1,54 @@
+//! Addresses and the network name of a role.
+
+use super::{PlannedResource, RolePlan, assignment};
+use crate::args::workloads::role::{Address, ClientAccess};
+use std::net::{IpAddr, Ipv4Addr};
+
+/// By what clients find it.
+pub(super) struct AccessPoint {
+    pub(super) addresses: Vec<usize>,
+    name: Option<usize>,
+}
+
+pub(super) fn add(plan: &mut RolePlan, clients: &ClientAccess) -> AccessPoint {
+    let count = clients.address.len();
+    let mut addresses = Vec::new();
+    for (index, address) in clients.address.iter().enumerate() {
+        let number = if count > 1 { format!("-{}", index + 1) } else { String::new() };
+        addresses.push(plan.add(address_resource(format!("{}-address{number}", plan.group), *address)));
+    }
+    let name = clients.network_name.as_ref().map(|name| {
+        let mut resource =
+            PlannedResource::new(format!("{}-name", plan.group), "Network Name", vec![assignment("Name", name)]);
+        resource.dependencies.push(addresses.clone());
+        plan.add(resource)
+    });
+    AccessPoint { addresses, name }
+}
+
+impl AccessPoint {
+    /// What has to be online before something is served there; nothing without an address.
+    pub(super) fn dependencies(&self) -> Vec<Vec<usize>> {
+        let served = self.name.map_or_else(|| self.addresses.clone(), |name| vec![name]);
+        [served].into_iter().filter(|list| !list.is_empty()).collect()
+    }
+}
+
+fn address_resource(name: String, Address { address, prefix }: Address) -> PlannedResource {
+    let mut properties = vec![assignment("Address", &address.to_string())];
+    match address {
+        IpAddr::V4(_) => {
+            properties.extend(prefix.map(|bits| assignment("SubnetMask", &mask(bits).to_string())));
+            PlannedResource::new(name, "IP Address", properties)
+        }
+        IpAddr::V6(_) => {
+            properties.extend(prefix.map(|bits| assignment("PrefixLength", &bits.to_string())));
+            PlannedResource::new(name, "IPv6 Address", properties)
+        }
+    }
+}
+
+/// From 1 bit on.
+fn mask(bits: u8) -> Ipv4Addr {
+    Ipv4Addr::from(u32::MAX << (32 - u32::from(bits)))
+}

@@ -1,0 +1,101 @@
+//! The processes that a tested type leaves running: they come to this process when their parents end, and are found below it.
+
+use resource_host::{own_children, own_descendants};
+use rustix::process::{Pid, Signal, WaitOptions, getpid, kill_process, set_child_subreaper, waitpid};
+use std::fs;
+use std::io;
+use std::time::{Duration, Instant};
+
+const KILL_TIMEOUT: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
+
+/// From now on nothing gets away.
+pub(super) fn become_subreaper() -> io::Result<()> {
+    Ok(set_child_subreaper(Some(getpid()))?)
+}
+
+/// Reaps the ended ones, but not `but`, for which another one waits: until then they seem to be there.
+pub(super) fn reap(except: u32) {
+    for child in own_children().unwrap_or_default() {
+        if u32::try_from(child) != Ok(except)
+            && let Some(pid) = Pid::from_raw(child)
+        {
+            // An error means that another thread has.
+            let _ = waitpid(Some(pid), WaitOptions::NOHANG);
+        }
+    }
+}
+
+/// Whether there were any.
+pub(super) fn kill_all() -> bool {
+    let (started_at, mut found) = (Instant::now(), false);
+    loop {
+        reap(0);
+        let left = own_descendants().unwrap_or_default();
+        if left.is_empty() || started_at.elapsed() > KILL_TIMEOUT {
+            return found;
+        }
+        found = true;
+        kill(&left);
+        std::thread::sleep(POLL_INTERVAL);
+    }
+}
+
+/// What runs below this process for resource libraries.
+#[derive(Default)]
+pub(super) struct LibraryProcesses {
+    /// The processes that libraries run in.
+    pub(super) libraries: Vec<i32>,
+    /// What those have started.
+    pub(super) programs: Vec<i32>,
+}
+
+pub(super) fn library_processes() -> LibraryProcesses {
+    let mut library_processes = LibraryProcesses::default();
+    // Parents come before their children.
+    for pid in own_descendants().unwrap_or_default() {
+        if is_library(pid) {
+            library_processes.libraries.push(pid);
+        } else if parent(pid).is_some_and(|parent_pid| {
+            library_processes.libraries.contains(&parent_pid) || library_processes.programs.contains(&parent_pid)
+        }) {
+            library_processes.programs.push(pid);
+        }
+    }
+    library_processes
+}
+
+fn is_library(pid: i32) -> bool {
+    let line = fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
+    line.split(|byte| *byte == 0).nth(1) == Some(b"resource-library")
+}
+
+fn status(pid: i32, field: &str) -> Option<String> {
+    let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
+    status.lines().find_map(|line| Some(line.strip_prefix(field)?.trim().to_owned()))
+}
+
+fn parent(pid: i32) -> Option<i32> {
+    status(pid, "PPid:")?.parse().ok()
+}
+
+/// Ended ones may still have to be reaped.
+pub(super) fn is_alive(pid: i32) -> bool {
+    status(pid, "State:").is_some_and(|state| !state.starts_with('Z'))
+}
+
+pub(super) fn kill(pids: &[i32]) {
+    send(Signal::KILL, pids);
+}
+
+/// Reaps none of them: another thread may wait for one.
+pub(super) fn signal_all(signal: Signal) {
+    send(signal, &own_descendants().unwrap_or_default());
+}
+
+fn send(signal: Signal, pids: &[i32]) {
+    for pid in pids.iter().copied().filter_map(Pid::from_raw) {
+        // It may have ended meanwhile.
+        let _ = kill_process(pid, signal);
+    }
+}

@@ -1,0 +1,85 @@
+//! `alert list`, `alert show` and `alert log`.
+
+use super::super::text_or_none;
+use client::{Alert, Delivery, Way};
+use jiff::Timestamp;
+use serde::Serialize;
+
+#[derive(Serialize, Debug, Default)]
+pub(crate) struct AlertView {
+    pub(crate) name: String,
+    pub(crate) enabled: bool,
+    /// Words of `alert create`, and numbers of events.
+    pub(crate) events: Vec<String>,
+    /// KIND:NAME; empty for all.
+    pub(crate) objects: Vec<String>,
+    /// Deliveries within ten minutes.
+    pub(crate) at_most: u32,
+    /// command, webhook, mail.
+    pub(crate) way: &'static str,
+    pub(crate) command: Option<String>,
+    /// Who runs it; null for the user of the service.
+    pub(crate) user: Option<String>,
+    /// Without the part that may be a secret.
+    pub(crate) webhook: Option<String>,
+    /// What the webhook gets is signed.
+    pub(crate) signed: bool,
+    /// The webhook gets nothing but the text.
+    pub(crate) text_only: bool,
+    pub(crate) mail: Vec<String>,
+}
+
+impl AlertView {
+    pub(crate) fn new(alert: Alert, objects: Vec<String>) -> AlertView {
+        let view = AlertView {
+            name: alert.name,
+            enabled: alert.enabled,
+            events: alert.on.iter().map(ToString::to_string).collect(),
+            objects,
+            at_most: alert.at_most,
+            ..AlertView::default()
+        };
+        match alert.way {
+            Way::Command { line, user } => {
+                AlertView { way: "command", command: Some(line), user: text_or_none(user), ..view }
+            }
+            Way::Webhook { host, secret, text_only, .. } => {
+                AlertView { way: "webhook", webhook: Some(host), signed: !secret.is_empty(), text_only, ..view }
+            }
+            Way::Mail { to } => AlertView { way: "mail", mail: to, ..view },
+        }
+    }
+}
+
+#[derive(Serialize, Debug)]
+pub(crate) struct DeliveryView {
+    pub(crate) alert: String,
+    /// RFC 3339, UTC.
+    pub(crate) time: String,
+    /// told, given_up.
+    pub(crate) outcome: &'static str,
+    /// Sequence number; null for a test.
+    pub(crate) event: Option<u64>,
+    pub(crate) text: String,
+    pub(crate) tries: u32,
+    /// Events before it that were too many to be told.
+    pub(crate) left_out: u64,
+    /// Why the delivery failed.
+    pub(crate) failure: Option<String>,
+}
+
+impl DeliveryView {
+    pub(crate) fn new(alert: &str, delivery: Delivery) -> DeliveryView {
+        let time = Timestamp::from_millisecond(delivery.wall.0.cast_signed());
+        DeliveryView {
+            alert: alert.to_owned(),
+            time: time.map_or_else(|_| String::new(), |time| format!("{time:.3}")),
+            outcome: if delivery.failure.is_empty() { "told" } else { "given_up" },
+            event: (delivery.event > 0).then_some(delivery.event),
+            text: delivery.text,
+            tries: delivery.tries,
+            left_out: delivery.left_out,
+            failure: text_or_none(delivery.failure),
+        }
+    }
+}

@@ -1,0 +1,288 @@
+//! `status`: what is wrong in the cluster, worked out of what the lists have.
+
+use super::super::{FindingView, NodeView, QuorumView, StatusView};
+use client as wire;
+use model::group_type::SHARED_VOLUME;
+use model::{GroupState, NodeState, shell_word};
+use serde::Serialize;
+use std::collections::BTreeSet;
+
+/// What the cluster says of itself at one moment.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Overview {
+    pub(crate) nodes: Vec<wire::NodeView>,
+    pub(crate) groups: Vec<wire::GroupView>,
+    pub(crate) resources: Vec<wire::ResourceView>,
+    pub(crate) rules: Vec<wire::AffinityRuleView>,
+    /// Description, or ID where there is none.
+    pub(crate) faults: Vec<String>,
+    pub(crate) cluster: wire::ClusterView,
+    /// There is a leader with a majority behind it.
+    pub(crate) quorum: bool,
+    /// RFC 3339, UTC: of the latest change that the asked node knows.
+    pub(crate) time: String,
+    /// Of `validate`.
+    pub(crate) findings: Vec<wire::Finding>,
+}
+
+#[derive(Serialize, Debug)]
+pub(crate) struct OverviewView {
+    #[serde(flatten)]
+    pub(crate) service: StatusView,
+    pub(crate) quorum: bool,
+    /// How many more of its voting nodes the cluster can lose.
+    pub(crate) losses_left: usize,
+    /// Voting nodes that are up; without quorum, those that the asked node hears.
+    pub(crate) voters_up: Vec<String>,
+    pub(crate) voters: usize,
+    /// Everything runs that is to run.
+    pub(crate) as_wanted: bool,
+    pub(crate) problems: Vec<Problem>,
+    /// Says more about the first problem; null when nothing does.
+    pub(crate) next: Option<String>,
+    pub(crate) held: Vec<Held>,
+    /// What `validate` has found, but for what stands in the other members.
+    pub(crate) findings: Vec<FindingView>,
+    #[serde(skip)]
+    pub(crate) nodes: Vec<NodeView>,
+    #[serde(skip)]
+    pub(crate) time: String,
+    #[serde(skip)]
+    pub(crate) votes: QuorumView,
+}
+
+/// Something that is not as wanted.
+#[derive(Serialize, PartialEq, Eq, Clone, Debug)]
+pub(crate) struct Problem {
+    /// node, group, resource, affinity, health.
+    pub(crate) kind: &'static str,
+    pub(crate) name: String,
+    pub(crate) state: String,
+    pub(crate) cause: Option<String>,
+}
+
+/// Something that an administrator keeps from its usual course.
+#[derive(Serialize, PartialEq, Eq, Clone, Debug)]
+pub(crate) struct Held {
+    pub(crate) kind: &'static str,
+    pub(crate) name: String,
+    /// paused, in maintenance mode, locked.
+    pub(crate) how: &'static str,
+    /// RFC 3339, UTC; null when the events do not go back so far.
+    pub(crate) since: Option<String>,
+}
+
+impl OverviewView {
+    pub(crate) fn new(service: StatusView, overview: Overview) -> OverviewView {
+        let votes = QuorumView::new(&overview.cluster, overview.quorum, &overview.nodes);
+        let problems = problems(&overview);
+        OverviewView {
+            quorum: votes.quorum,
+            losses_left: votes.losses_left,
+            voters_up: votes.voters_up.clone(),
+            voters: votes.voters.len(),
+            votes,
+            as_wanted: overview.quorum && problems.is_empty(),
+            next: problems.iter().find_map(Problem::next),
+            problems,
+            held: held(&overview),
+            findings: overview
+                .findings
+                .into_iter()
+                // What has become a health fault stands among the problems.
+                .filter(|finding| is_additional_finding(finding) && !overview.faults.contains(&finding.text))
+                .map(FindingView::from)
+                .collect(),
+            nodes: overview.nodes.into_iter().map(NodeView::from).collect(),
+            time: overview.time,
+            service,
+        }
+    }
+}
+
+/// Nodes that are away, the votes, and how the service listens are told of anyway.
+pub(crate) fn is_additional_finding(finding: &wire::Finding) -> bool {
+    finding.severity() != wire::Severity::Passed
+        && !["reachable", "votes", "listening"].contains(&finding.check.as_str())
+}
+
+fn problems(overview: &Overview) -> Vec<Problem> {
+    let unhealthy = overview.resources.iter().filter(|resource| is_unhealthy(resource));
+    let unhealthy_groups: BTreeSet<&str> = unhealthy.map(|resource| resource.group_id.as_str()).collect();
+    let nodes = overview.nodes.iter().filter_map(Problem::of_node);
+    let groups = overview
+        .groups
+        .iter()
+        .filter_map(|group| Problem::of_group(group, unhealthy_groups.contains(group.id.as_str())));
+    let rules = overview.rules.iter().filter_map(Problem::of_rule);
+    let faults = overview.faults.iter().map(|fault| Problem::of_health(fault));
+    nodes.chain(groups).chain(rules).chain(faults).collect()
+}
+
+impl Problem {
+    fn new(kind: &'static str, name: &str, state: &str, cause: &str) -> Problem {
+        let cause = (!cause.is_empty()).then(|| cause.trim_end_matches('.').to_owned());
+        Problem { kind, name: name.to_owned(), state: state.to_owned(), cause }
+    }
+
+    pub(crate) fn of_node(node: &wire::NodeView) -> Option<Problem> {
+        const DRAIN_FAILED: u32 = 3;
+        match node.state() {
+            NodeState::Up | NodeState::Paused if node.drain_status == DRAIN_FAILED => {
+                let cause = format!("its drain has failed, and {} stayed there", node.groups.join(", "));
+                Some(Problem::new("node", &node.name, &node.state, &cause))
+            }
+            NodeState::Up | NodeState::Paused => None,
+            _ => Some(Problem::new("node", &node.name, &node.state, "")),
+        }
+    }
+
+    /// `has_unwell`: one of its resources is.
+    pub(crate) fn of_group(group: &wire::GroupView, has_unhealthy: bool) -> Option<Problem> {
+        let cause = if group.waiting.is_empty() { &group.reason } else { &group.waiting };
+        if has_unhealthy || group.state() == GroupState::Failed {
+            // What programs notice of it.
+            let state = if group.group_type == SHARED_VOLUME { "paused" } else { &group.state };
+            return Some(Problem::new("group", &group.name, state, cause));
+        }
+        let (nodes, reasons): (Vec<&str>, BTreeSet<&str>) =
+            group.without_volume.iter().map(|missing| (missing.node.as_str(), missing.reason.as_str())).unzip();
+        let state = format!("unavailable on {}", nodes.join(", "));
+        let reasons = reasons.into_iter().collect::<Vec<_>>().join("; ");
+        (!nodes.is_empty()).then(|| Problem::new("group", &group.name, &state, &reasons))
+    }
+
+    /// A command that says more.
+    fn next(&self) -> Option<String> {
+        let is_explained = ["node", "group"].contains(&self.kind);
+        is_explained.then(|| format!("quorate explain {}", shell_word(&self.name)))
+    }
+
+    pub(crate) fn of_rule(rule: &wire::AffinityRuleView) -> Option<Problem> {
+        (!rule.violation.is_empty()).then(|| Problem::new("affinity", &rule.name, "Violated", &rule.violation))
+    }
+
+    pub(crate) fn of_health(fault: &str) -> Problem {
+        Problem::new("health", fault, "Reported", "")
+    }
+}
+
+fn is_unhealthy(resource: &wire::ResourceView) -> bool {
+    resource.state().is_unwell(resource.persistent_state != 0)
+}
+
+fn held(overview: &Overview) -> Vec<Held> {
+    let nodes = overview.nodes.iter().filter_map(Held::of_node);
+    let groups = overview.groups.iter().filter_map(Held::of_group);
+    let resources = overview.resources.iter().filter(|resource| resource.maintenance);
+    let resources = resources.map(|it| Held::new("resource", &it.name, "in maintenance mode", &it.maintenance_since));
+    nodes.chain(groups).chain(resources).collect()
+}
+
+impl Held {
+    fn new(kind: &'static str, name: &str, how: &'static str, since: &str) -> Held {
+        let since = (!since.is_empty()).then(|| since.to_owned());
+        Held { kind, name: name.to_owned(), how, since }
+    }
+
+    pub(crate) fn of_node(node: &wire::NodeView) -> Option<Held> {
+        (node.state() == NodeState::Paused).then(|| Held::new("node", &node.name, "paused", &node.paused_since))
+    }
+
+    pub(crate) fn of_group(group: &wire::GroupView) -> Option<Held> {
+        const LOCKED: u64 = 0x1;
+        let is_locked = group.status_information & LOCKED != 0;
+        is_locked.then(|| Held::new("group", &group.name, "locked", &group.locked_since))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn node(name: &str, state: &str) -> wire::NodeView {
+        wire::NodeView { name: name.into(), state: state.into(), is_voter: true, ..Default::default() }
+    }
+
+    fn group(name: &str, state: &str, reason: &str) -> wire::GroupView {
+        let (id, reason) = (format!("{name}-id"), reason.into());
+        wire::GroupView { id, name: name.into(), state: state.into(), reason, ..Default::default() }
+    }
+
+    fn resource(group: &str, state: &str, persistent_state: u32) -> wire::ResourceView {
+        let (name, group_id) = (format!("of {group}"), format!("{group}-id"));
+        wire::ResourceView { name, group_id, state: state.into(), persistent_state, ..Default::default() }
+    }
+
+    fn view(overview: Overview) -> OverviewView {
+        OverviewView::new(StatusView::from(wire::LocalStatus::default()), overview)
+    }
+
+    #[test]
+    fn deliberately_offline_groups_are_not_problems() {
+        let overview = Overview {
+            nodes: vec![node("n1", "Up"), node("n2", "Up"), node("n3", "Up")],
+            groups: vec![
+                group("Web", "Online", ""),
+                group("Old", "Offline", ""),
+                group("Available Storage", "Offline", ""),
+            ],
+            resources: vec![resource("Web", "Online", 1), resource("Old", "Offline", 0)],
+            quorum: true,
+            ..Overview::default()
+        };
+        let view = view(overview);
+        assert!(view.as_wanted, "{:?}", view.problems);
+        assert_eq!((view.losses_left, view.voters), (1, 3));
+    }
+
+    #[test]
+    fn problems_are_listed_with_their_causes() {
+        let overview = Overview {
+            nodes: vec![node("n1", "Up"), node("n2", "Paused"), node("n3", "Down")],
+            groups: vec![
+                group("Web", "Failed", "it ended with exit status 1."),
+                group("App", "PartialOnline", "waits"),
+            ],
+            resources: vec![resource("Web", "Failed", 1), resource("App", "Offline", 1)],
+            quorum: true,
+            ..Overview::default()
+        };
+        let view = view(overview);
+        let problems: Vec<(&str, &str, Option<&str>)> =
+            view.problems.iter().map(|it| (it.kind, it.name.as_str(), it.cause.as_deref())).collect();
+        let expected = [
+            ("node", "n3", None),
+            ("group", "Web", Some("it ended with exit status 1")),
+            ("group", "App", Some("waits")),
+        ];
+        assert_eq!(problems, expected);
+        assert_eq!((view.losses_left, view.as_wanted), (0, false));
+        assert_eq!(view.held[0].how, "paused");
+    }
+
+    #[test]
+    fn unusable_shared_volume_is_a_problem() {
+        let volume = |name: &str, state: &str, nodes: &[&str]| {
+            let missing = |node: &&str| wire::MissingNode { node: (*node).into(), reason: "no NFS.".into() };
+            let without_volume = nodes.iter().map(missing).collect();
+            wire::GroupView { group_type: SHARED_VOLUME, without_volume, ..group(name, state, "its disk is gone") }
+        };
+        let overview = Overview {
+            groups: vec![volume("A", "Online", &[]), volume("B", "Online", &["n1", "n3"]), volume("C", "Pending", &[])],
+            resources: vec![resource("C", "OnlinePending", 1)],
+            quorum: true,
+            ..Overview::default()
+        };
+        let view = view(overview);
+        let problems: Vec<(&str, Option<&str>)> =
+            view.problems.iter().map(|it| (it.state.as_str(), it.cause.as_deref())).collect();
+        assert_eq!(problems, [("unavailable on n1, n3", Some("no NFS")), ("paused", Some("its disk is gone"))]);
+        assert_eq!(view.next.as_deref(), Some("quorate explain B"));
+    }
+
+    #[test]
+    fn cluster_without_quorum_is_unhealthy() {
+        assert!(!view(Overview::default()).as_wanted);
+    }
+}

@@ -1,0 +1,108 @@
+//! The votes: `quorum show`, and what `status` says of them.
+
+use client as wire;
+use model::NodeState;
+use serde::Serialize;
+
+/// A node that said nothing for so long is shown as away.
+const UNREACHABLE_AFTER_MS: u64 = 2_000;
+
+#[derive(Serialize, Clone, PartialEq, Eq, Default, Debug)]
+pub(crate) struct QuorumView {
+    pub(crate) quorum: bool,
+    /// Nodes with a vote.
+    pub(crate) voters: Vec<String>,
+    /// Of them, those that are up; without quorum, those that the asked node hears.
+    pub(crate) voters_up: Vec<String>,
+    /// All votes, and how many are needed.
+    pub(crate) votes: usize,
+    pub(crate) votes_needed: usize,
+    /// How many more of the voting nodes can be lost, whichever they are.
+    pub(crate) losses_left: usize,
+    /// Nodes whose loss alone would end the quorum.
+    pub(crate) decisive: Vec<String>,
+    /// The node that has a second vote, because the number of voting nodes is even.
+    pub(crate) second_vote: Option<String>,
+    pub(crate) witness: Option<WitnessView>,
+}
+
+#[derive(Serialize, Clone, PartialEq, Eq, Debug)]
+pub(crate) struct WitnessView {
+    /// Name.
+    pub(crate) resource: String,
+    /// A directory, the provider and name of a bucket, or the ID of a disk.
+    pub(crate) place: String,
+    /// It votes while the number of voting nodes is even.
+    pub(crate) votes: bool,
+}
+
+impl QuorumView {
+    pub(crate) fn new(cluster: &wire::ClusterView, quorum: bool, nodes: &[wire::NodeView]) -> QuorumView {
+        let is_present = |node: &&&wire::NodeView| match quorum {
+            true => matches!(node.state(), NodeState::Up | NodeState::Paused),
+            false => node.is_local || node.last_contact_ms.is_some_and(|age| age < UNREACHABLE_AFTER_MS),
+        };
+        let voters: Vec<&wire::NodeView> = nodes.iter().filter(|node| node.is_voter).collect();
+        let names = |nodes: &mut dyn Iterator<Item = &&wire::NodeView>| nodes.map(|node| node.name.clone()).collect();
+        let voters_up: Vec<String> = names(&mut voters.iter().filter(is_present));
+        let second_vote = super::super::text_or_none(cluster.second_vote.clone());
+        let witness_votes = usize::from(cluster.witness.as_ref().is_some_and(|witness| witness.votes));
+        let votes = voters.len() + witness_votes + usize::from(second_vote.is_some());
+        let votes_needed = votes / 2 + 1;
+        let weight = |name: &String| 1 + usize::from(second_vote.as_ref() == Some(name));
+        let present = witness_votes + voters_up.iter().map(weight).sum::<usize>();
+        let spare = present.saturating_sub(votes_needed);
+        // The worst comes first.
+        let second_vote_up = usize::from(second_vote.as_ref().is_some_and(|name| voters_up.contains(name)));
+        QuorumView {
+            quorum,
+            voters: names(&mut voters.iter()),
+            losses_left: spare.saturating_sub(second_vote_up).min(voters_up.len()),
+            decisive: voters_up.iter().filter(|name| weight(name) > spare).cloned().collect(),
+            voters_up,
+            votes,
+            votes_needed,
+            second_vote,
+            witness: cluster.witness.clone().map(|witness| WitnessView {
+                resource: witness.name,
+                place: witness.place,
+                votes: witness.votes,
+            }),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn view(up: &[bool], second: &str, witness: bool) -> QuorumView {
+        let node = |(at, up): (usize, &bool)| wire::NodeView {
+            name: format!("n{}", at + 1),
+            state: if *up { "Up" } else { "Down" }.into(),
+            is_voter: true,
+            ..wire::NodeView::default()
+        };
+        let cluster = wire::ClusterView {
+            second_vote: second.into(),
+            witness: witness.then(|| wire::WitnessView { votes: true, ..wire::WitnessView::default() }),
+            ..wire::ClusterView::default()
+        };
+        QuorumView::new(&cluster, true, &up.iter().enumerate().map(node).collect::<Vec<_>>())
+    }
+
+    #[test]
+    fn decisive_nodes_and_tolerated_losses_are_computed() {
+        let decisive = |up: &[bool], second, witness| {
+            let view = view(up, second, witness);
+            (view.losses_left, view.decisive)
+        };
+        assert_eq!(decisive(&[true, true], "n1", false), (0, vec!["n1".to_owned()]));
+        assert_eq!(decisive(&[true, true], "", true), (1, vec![]));
+        assert_eq!(decisive(&[true, false], "n1", false), (0, vec!["n1".to_owned()]));
+        assert_eq!(decisive(&[true, true, true], "", false), (1, vec![]));
+        assert_eq!(decisive(&[true, true, false], "", false), (0, vec!["n1".to_owned(), "n2".to_owned()]));
+        assert_eq!(decisive(&[true; 5], "", false), (2, vec![]));
+        assert_eq!(decisive(&[true; 4], "n2", false), (1, vec![]));
+    }
+}

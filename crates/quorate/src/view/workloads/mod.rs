@@ -1,0 +1,8 @@
+//! JSON output of the commands for groups, resources, roles and their placement.
+
+pub(crate) mod checkpoint;
+pub(crate) mod group;
+pub(crate) mod group_set;
+pub(crate) mod placement;
+pub(crate) mod resource;
+pub(crate) mod role;

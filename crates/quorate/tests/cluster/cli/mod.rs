@@ -1,0 +1,10 @@
+//! Tests of the command line: usage and help, administrative commands, configuration files, plans, `quorate dev` and
+//! the web page.
+
+pub(crate) mod administration;
+pub(crate) mod apply;
+pub(crate) mod dev;
+pub(crate) mod plan_and_explain;
+pub(crate) mod troubleshooting;
+pub(crate) mod usage;
+pub(crate) mod web_page;

@@ -1,0 +1,85 @@
+//! A change is done, or refused and certainly not done, or the command says that it does not know.
+
+use crate::support::{DEADLINE, Services, bootstrap_with_short_lease, kill, quorate, stderr, wait_until};
+use rustix::process::Signal;
+use serde_json::Value as Json;
+use std::process::{Command, Output, Stdio};
+
+const EXIT_OUTCOME_UNKNOWN: i32 = 4;
+
+/// The node that leads, and the processes of the two others.
+fn leader_and_others(services: &mut Services) -> (u32, Vec<u32>) {
+    let leader = wait_until("there is a leader", DEADLINE, || {
+        let status = services.try_json(1, &["status"])?;
+        status["leader"].as_str()?.strip_prefix('n')?.parse().ok()
+    });
+    let others = (1..=3).filter(|id| *id != leader).map(|id| services.node(id).pid()).collect();
+    (leader, others)
+}
+
+fn set(services: &Services, id: u32, name: &str, timeout: &str) -> Command {
+    let mut command = quorate();
+    command.arg("--cluster").arg(services.socket(id)).args(["-o", "json", "--timeout", timeout]);
+    command.args(["db", "set", "Test", name, "1"]).stdout(Stdio::piped()).stderr(Stdio::piped());
+    command
+}
+
+fn last_index(services: &Services, id: u32) -> Option<u64> {
+    services.try_json(id, &["status"])?["last_index"].as_u64()
+}
+
+fn error(output: &Output) -> Json {
+    serde_json::from_str(&stderr(output)).expect("it is JSON")
+}
+
+#[test]
+fn write_outcome_is_unknown_when_leader_loses_quorum() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap_with_short_lease(dir.path(), 3);
+    let (leader, others) = leader_and_others(&mut services);
+    let leader_pid = services.node(leader).pid();
+    others.iter().for_each(|pid| kill(*pid, Signal::STOP));
+    // It is in the leader's log, and the others take it when they go on, or not.
+    let output = set(&services, leader, "Open", "6s").output().expect("the binary runs");
+    assert_eq!(output.status.code(), Some(EXIT_OUTCOME_UNKNOWN), "{}", stderr(&output));
+    let error = error(&output);
+    assert_eq!((&error["outcome"], &error["code"]), (&"unknown".into(), &1460.into()), "{error}");
+    assert_eq!(error["next"], "quorate db get Test");
+
+    // Its lease ends and its service starts again. From then on there is no leader, and no node takes what comes.
+    wait_until("its next service answers", DEADLINE, || {
+        (services.node(leader).pid() != leader_pid).then(|| services.try_json(leader, &["node", "status"]))?
+    });
+    let output = set(&services, leader, "Refused", "30s").output().expect("the binary runs");
+    let error = self::error(&output);
+    assert_eq!((output.status.code(), &error["outcome"], &error["code"]), (Some(1), &"refused".into(), &5925.into()));
+    others.iter().for_each(|pid| kill(*pid, Signal::CONT));
+    services.wait_all_up();
+    let values = wait_until("the values are there", DEADLINE, || services.try_json(leader, &["db", "tree"]));
+    assert!(!values.to_string().contains("Refused"), "{values}");
+}
+
+#[test]
+fn write_waits_for_frozen_leader_and_succeeds() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap_with_short_lease(dir.path(), 3);
+    let (leader, others) = leader_and_others(&mut services);
+    let before = last_index(&services, leader).expect("it answers");
+    others.iter().for_each(|pid| kill(*pid, Signal::STOP));
+    let pending = set(&services, leader, "Waited", "30s").spawn().expect("the binary runs");
+    wait_until("it is proposed", DEADLINE, || last_index(&services, leader).filter(|index| *index > before));
+    let leader_pid = services.node(leader).pid();
+    kill(leader_pid, Signal::STOP);
+    others.iter().for_each(|pid| kill(*pid, Signal::CONT));
+    // The others elect another leader, whatever they have of it.
+    let follower = (1..=3).find(|id| *id != leader).expect("there are three");
+    wait_until("another node leads", DEADLINE, || {
+        let now = services.try_json(follower, &["status"])?;
+        (now["leader"] != "" && now["leader"] != format!("n{leader}").as_str() && !now["leader"].is_null())
+            .then_some(())
+    });
+    kill(leader_pid, Signal::CONT);
+    let output = pending.wait_with_output().expect("it ends");
+    assert!(output.status.success(), "{}", stderr(&output));
+    assert_eq!(services.json(follower, &["db", "get", "Test", "Waited"])["value"], "1");
+}

@@ -1,0 +1,71 @@
+//! Nodes that are emptied in order, and one that is kept out.
+
+use crate::support::{DEADLINE, Services, bootstrap, wait_until};
+
+fn owner(services: &Services, via: u32) -> u32 {
+    wait_until("the group is online", DEADLINE, || {
+        let group = services.try_json(via, &["group", "show", "Sleeper"])?;
+        (group["state"] == "Online").then(|| group["owner_id"].as_u64()).flatten()
+    }) as u32
+}
+
+fn event_texts(services: &Services, via: u32) -> Vec<String> {
+    let events = services.json(via, &["events"]);
+    let texts = events.as_array().unwrap().iter().map(|event| event["text"].as_str().unwrap().to_owned());
+    texts.collect()
+}
+
+#[test]
+fn drain_empties_node_and_failback_returns_groups() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 3);
+    services.bring_sleeper_online("Sleeper");
+    let first = owner(&services, 1);
+    let via = first % 3 + 1;
+    let name = format!("n{first}");
+    assert_eq!(services.refused(via, &["node", "pause", &name, "--drain", "--target", &name])["code"], 114);
+
+    let drained = services.json(via, &["node", "pause", &name, "--drain"]);
+    assert_eq!((&drained["state"], &drained["drain_status"]), (&"Paused".into(), &2.into()), "{drained}");
+    assert_eq!(drained["groups"].as_array().unwrap().len(), 0, "{drained}");
+    assert_ne!(owner(&services, via), first);
+    assert_eq!(services.json(via, &["group", "show", "Sleeper"])["drained_from"], name);
+
+    services.json(via, &["node", "resume", &name, "--failback", "immediate"]);
+    wait_until("it is back", DEADLINE, || (owner(&services, via) == first).then_some(()));
+}
+
+#[test]
+fn stopping_service_drains_node_first() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    services.bring_sleeper_online("Sleeper");
+    let first = owner(&services, 1);
+    let via = first % 3 + 1;
+    let status = services.node(first).stop();
+    assert!(status.success(), "{status}");
+    assert_ne!(owner(&services, via), first);
+    let texts = event_texts(&services, via);
+    let position_of = |part: &str| texts.iter().position(|text| text.contains(part));
+    let (moved, down) = (position_of("\"Sleeper\" moved from"), position_of("is Down: its service was stopped"));
+    assert!(moved.is_some() && moved < down, "it moved before the service was gone: {texts:#?}");
+    assert!(texts[moved.unwrap()].contains("its owner is drained"), "{texts:#?}");
+}
+
+#[test]
+fn quarantined_node_stays_down_until_cleared() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    services.json(1, &["cluster", "set", "QuarantineThreshold=1"]);
+    services.node(3).kill();
+    let node = |services: &Services| services.try_json(1, &["node", "show", "n3"]);
+    wait_until("it is quarantined", DEADLINE, || {
+        node(&services).filter(|node| node["state"] == "Down" && node["status_information"] == 2)
+    });
+    services.node(3).start();
+    // The service is there, and has applied the state that keeps it out.
+    wait_until("its service answers", DEADLINE, || services.try_json(3, &["--local", "node", "list"]));
+    assert_eq!(node(&services).unwrap()["state"], "Down");
+    services.json(1, &["node", "clear-quarantine", "n3"]);
+    wait_until("it is Up", DEADLINE, || node(&services).filter(|node| node["state"] == "Up"));
+}

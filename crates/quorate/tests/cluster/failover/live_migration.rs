@@ -1,0 +1,222 @@
+//! Virtual machines that move while they run. In the place of QEMU is `lab qemu`, which counts and speaks its protocol; `system-tests/migration` has the
+//! real one.
+
+use crate::support::{DEADLINE, DevCluster, Lease, kill, run, stderr, wait_until};
+use rustix::process::Signal;
+use serde_json::Value;
+use std::path::{Path, PathBuf};
+use std::time::Instant;
+
+/// What a machine has counted.
+#[derive(Clone, Copy, PartialEq, Debug)]
+struct Tick {
+    count: u64,
+    pid: u32,
+    at_s: f64,
+}
+
+struct Vm {
+    dev: DevCluster,
+    log: PathBuf,
+}
+
+impl Vm {
+    fn start(dir: &Path, lease: Lease) -> Vm {
+        let bin = dir.join("bin");
+        std::fs::create_dir(&bin).unwrap();
+        let qemu = format!("#!/bin/sh\nexec '{}' qemu \"$@\"\n", lab::tool().unwrap().display());
+        lab::write_script(&bin.join(format!("qemu-system-{}", std::env::consts::ARCH)), &qemu);
+        let path = format!("{}:{}", bin.display(), std::env::var("PATH").unwrap_or_default());
+        let dev =
+            DevCluster::launch(&dir.join("dev"), &["--nodes", "3", "--no-demo"], &[("PATH", Path::new(&path))], lease);
+        let (image, log) = (dir.join("mail.img"), dir.join("serial"));
+        std::fs::write(&image, [0; 512]).unwrap();
+        let (image, options) = (image.display().to_string(), format!("Options=-serial file:{}", log.display()));
+        dev.json(&["role", "create", "virtual-machine", "Mail", "--image", &image, "--owner", "n1", &options]);
+        Vm { dev, log }
+    }
+
+    fn ticks(&self) -> Vec<Tick> {
+        let text = std::fs::read_to_string(&self.log).unwrap_or_default();
+        let complete = text.rfind('\n').map_or("", |end| &text[..end]);
+        let tick = |line: &str| {
+            let fields: Vec<&str> = line.split(' ').collect();
+            Tick {
+                count: fields[0].parse().unwrap(),
+                pid: fields[1].parse().unwrap(),
+                at_s: fields[2].parse().unwrap(),
+            }
+        };
+        complete.lines().map(tick).collect()
+    }
+
+    /// Waits until it has counted further.
+    fn wait_for_progress(&self) -> Tick {
+        let before = self.ticks().len();
+        wait_until("the machine runs", DEADLINE, || self.ticks().get(before + 10).copied())
+    }
+
+    /// Waits until so many copies have begun, and answers with the process on the target that takes the last one.
+    fn wait_for_receiver(&self, copies: usize) -> u32 {
+        wait_until("its memory reaches the target", DEADLINE, || {
+            std::fs::read_to_string(self.file("receivers")).ok()?.lines().nth(copies - 1)?.parse().ok()
+        })
+    }
+
+    /// Lets the copy end, and expects the machine to go on running on n2.
+    fn finish_migration(&self) {
+        std::fs::remove_file(self.file("slow")).unwrap();
+        assert_eq!(self.wait_until_online()["owner"], "n2");
+        self.wait_for_progress();
+        assert_eq!(gaps_ms(&self.ticks()).len(), 1);
+    }
+
+    /// Its group, when the move has ended.
+    fn wait_until_online(&self) -> Value {
+        wait_until("the move has ended", DEADLINE, || {
+            self.dev.try_json(&["group", "show", "Mail"]).filter(|group| group["state"] == "Online")
+        })
+    }
+
+    fn file(&self, name: &str) -> PathBuf {
+        self.log.with_file_name(name)
+    }
+
+    fn events(&self) -> String {
+        self.dev.json(&["events"]).to_string()
+    }
+}
+
+/// How long it stood still when it went from one process to another; it never counted in two, and left nothing out.
+fn gaps_ms(ticks: &[Tick]) -> Vec<u64> {
+    let mut gaps = Vec::new();
+    for pair in ticks.windows(2) {
+        assert_eq!(pair[1].count, pair[0].count + 1, "it goes on where it was: {pair:?}");
+        if pair[0].pid != pair[1].pid {
+            gaps.push(((pair[1].at_s - pair[0].at_s) * 1e3) as u64);
+        }
+    }
+    gaps
+}
+
+#[test]
+fn vm_keeps_running_during_move_and_drain() {
+    let dir = tempfile::tempdir().unwrap();
+    let vm = Vm::start(dir.path(), Lease::Long);
+    vm.wait_for_progress();
+    assert_eq!(vm.dev.json(&["group", "move", "Mail", "n2"])["owner"], "n2");
+    vm.wait_for_progress();
+    vm.dev.json(&["node", "drain", "n2"]);
+    let drained = vm.dev.owner("Mail");
+    assert!(drained.as_deref().is_some_and(|owner| owner != "n2"), "{drained:?}");
+    vm.wait_for_progress();
+    let gaps = gaps_ms(&vm.ticks());
+    println!("it stood still for {gaps:?} ms");
+    assert_eq!(gaps.len(), 2, "{gaps:?}");
+    // A crash is no move: nothing of an earlier copy comes back.
+    let before = vm.wait_for_progress();
+    kill(before.pid, Signal::KILL);
+    let first = wait_until("it runs in another process", DEADLINE, || {
+        vm.ticks().into_iter().rev().take_while(|tick| tick.pid != before.pid).last()
+    });
+    assert!(first.count < before.count, "it starts afresh: {first:?} after {before:?}");
+}
+
+#[test]
+fn vm_survives_cancelled_or_refused_migration() {
+    let dir = tempfile::tempdir().unwrap();
+    let vm = Vm::start(dir.path(), Lease::Long);
+    let initial = vm.wait_for_progress();
+    std::fs::write(vm.file("slow"), "").unwrap();
+    vm.dev.json(&["--no-wait", "group", "move", "Mail", "n2"]);
+    assert_eq!(vm.dev.json(&["group", "show", "Mail"])["state"], "Pending");
+    assert_eq!(vm.wait_for_progress().pid, initial.pid, "it runs while it is copied");
+    vm.dev.json(&["group", "cancel", "Mail"]);
+    assert_eq!(vm.wait_for_progress().pid, initial.pid);
+    // Its target takes nothing any more.
+    vm.dev.json(&["--no-wait", "group", "move", "Mail", "n2"]);
+    vm.dev.json(&["node", "pause", "n2"]);
+    std::fs::remove_file(vm.file("slow")).unwrap();
+    wait_until("the move is given up", DEADLINE, || vm.events().contains("was given up").then_some(()));
+    assert_eq!(vm.wait_for_progress().pid, initial.pid);
+    assert!(gaps_ms(&vm.ticks()).is_empty());
+    // A node that cannot take it as it runs starts it afresh.
+    std::fs::write(vm.file("refuse"), "").unwrap();
+    assert_eq!(vm.dev.json(&["group", "move", "Mail", "n3"])["owner"], "n3");
+    wait_until("it starts afresh", DEADLINE, || vm.ticks().last().filter(|now| now.pid != initial.pid).copied());
+    let events = vm.events();
+    assert!(events.contains("cannot go to n3 while it runs") && events.contains("it has no place here"), "{events}");
+}
+
+/// A machine on n1 whose memory is being copied to n2, and what it said before.
+fn start_stalled_migration(dir: &Path, lease: Lease) -> (Vm, Tick) {
+    let vm = Vm::start(dir, lease);
+    let initial = vm.wait_for_progress();
+    std::fs::write(vm.file("slow"), "").unwrap();
+    vm.dev.json(&["--no-wait", "group", "move", "Mail", "n2"]);
+    assert_eq!(vm.dev.json(&["group", "show", "Mail"])["state"], "Pending");
+    vm.wait_for_receiver(1);
+    (vm, initial)
+}
+
+#[test]
+fn vm_restarts_once_when_source_is_lost_during_migration() {
+    for signal in [Signal::KILL, Signal::STOP] {
+        let dir = tempfile::tempdir().unwrap();
+        let (vm, initial) = start_stalled_migration(dir.path(), Lease::Short);
+        let (service, lost) = (vm.dev.service_pid("n1"), Instant::now());
+        kill(service, signal);
+        let now = wait_until("it starts afresh", DEADLINE, || {
+            vm.ticks().last().filter(|now| now.pid != initial.pid).copied()
+        });
+        println!("it ran again after {:?}", lost.elapsed());
+        vm.wait_for_progress();
+        let mut pids: Vec<u32> = vm.ticks().iter().map(|tick| tick.pid).collect();
+        pids.dedup();
+        assert_eq!(pids, [initial.pid, now.pid], "it never runs twice");
+        if signal == Signal::STOP {
+            kill(service, Signal::CONT);
+        }
+    }
+}
+
+#[test]
+fn vm_keeps_running_when_target_is_lost_during_migration() {
+    for signal in [Signal::KILL, Signal::STOP] {
+        let dir = tempfile::tempdir().unwrap();
+        let (vm, _) = start_stalled_migration(dir.path(), Lease::Short);
+        let service = vm.dev.service_pid("n2");
+        kill(service, signal);
+        std::fs::remove_file(vm.file("slow")).unwrap();
+        vm.wait_until_online();
+        vm.wait_for_progress();
+        let gaps = gaps_ms(&vm.ticks());
+        println!("it stood still for {gaps:?} ms");
+        if signal == Signal::STOP {
+            kill(service, Signal::CONT);
+        }
+    }
+}
+
+/// As an upgrade does it.
+#[test]
+fn migration_survives_hand_over_of_both_nodes() {
+    let dir = tempfile::tempdir().unwrap();
+    let (vm, _) = start_stalled_migration(dir.path(), Lease::Long);
+    for (node, copies) in [("node1", 2), ("node2", 3)] {
+        let socket = vm.dev.dir.join(node).join("quorate.sock");
+        let output = run(&["--cluster", &socket.display().to_string(), "node", "hand-over"]);
+        assert!(output.status.success(), "{}", stderr(&output));
+        vm.wait_for_receiver(copies);
+    }
+    vm.finish_migration();
+}
+
+#[test]
+fn migration_restarts_when_receiver_dies() {
+    let dir = tempfile::tempdir().unwrap();
+    let (vm, _) = start_stalled_migration(dir.path(), Lease::Long);
+    kill(vm.wait_for_receiver(1), Signal::KILL);
+    vm.wait_for_receiver(2);
+    vm.finish_migration();
+}

@@ -1,0 +1,107 @@
+//! A power agent switches the machine of a silent node off, and its groups need not wait.
+
+use crate::support::{DEADLINE, Services, bootstrap_with_short_lease, wait_until};
+use lab::write_script;
+use std::path::Path;
+
+/// As the programs of fence-agents: options on its input, 2 for a machine that is off. Here a machine is what has its folder's name.
+const AGENT: &str = r#"#!/bin/sh
+while read -r line; do
+    case $line in
+        machine=*) machine=${line#machine=} ;;
+        action=*) action=${line#action=} ;;
+        password=secret) knows=1 ;;
+    esac
+done
+[ -n "$knows" ] || { echo "ERROR: Failed: login refused" >&2; exit 1; }
+echo "$action" >>"$machine.actions"
+pids=$(printf '%s\n' "$machine/" | grep -lsFf - /proc/[0-9]*/cmdline | cut -d/ -f3)
+[ "$action" = off ] && { kill -KILL $pids; exit 0; }
+if [ -n "$pids" ]; then exit 0; else exit 2; fi
+"#;
+
+/// Three nodes that have the agent.
+fn services(dir: &Path) -> Services {
+    let programs = dir.join("programs");
+    std::fs::create_dir(&programs).unwrap();
+    write_script(&programs.join("fence_test"), AGENT);
+    write_script(&programs.join("script"), "#!/bin/sh\nexit 0\n");
+    let mut services = bootstrap_with_short_lease(dir, 3);
+    let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap());
+    for id in 1..=3 {
+        let node = services.node(id);
+        node.stop();
+        node.environment.push(("PATH".into(), path.clone()));
+        node.start();
+    }
+    services.wait_all_up();
+    services
+}
+
+fn run_slow_script_on_n3(services: &Services, dir: &Path) {
+    services.json(1, &["group", "create", "Web"]);
+    services.json(1, &["resource", "create", "web", "--group", "Web", "--type", "Generic Script"]);
+    let filepath = format!("ScriptFilepath={}", dir.join("programs/script").display());
+    services.json(1, &["resource", "set", "web", &filepath, "TerminateTimeout=600000"]);
+    services.json(1, &["group", "online", "Web"]);
+    services.json(1, &["group", "move", "Web", "n3"]);
+}
+
+#[test]
+fn broken_agent_is_reported_by_validate_and_as_health_fault() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = services(dir.path());
+    services.json(1, &["node", "power-agent", "n3", "fence_test", "password=mistyped"]);
+    let validated = crate::support::run(&["--cluster", services.socket(1).to_str().unwrap(), "validate"]);
+    assert!(crate::support::stdout(&validated).contains("login refused"), "{validated:?}");
+
+    run_slow_script_on_n3(&services, dir.path());
+    services.node(3).kill_all();
+    let faults = wait_until("the failure is a health fault", DEADLINE, || {
+        Some(services.try_json(1, &["health", "list"])?.to_string()).filter(|faults| faults.contains("n3"))
+    });
+    assert!(faults.contains("not switched off") && faults.contains("login refused"), "{faults}");
+}
+
+#[test]
+fn silent_node_is_fenced_and_group_fails_over() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = services(dir.path());
+    let machine = services.files(3);
+    let option = format!("machine={}", machine.display());
+    services.json(1, &["node", "power-agent", "n3", "fence_test", &option, "password=secret"]);
+    let stored = services.json(1, &["resource", "properties", "Power of n3", "--private"]).to_string();
+    assert!(!stored.contains("secret") && stored.contains("fence_test"), "{stored}");
+
+    run_slow_script_on_n3(&services, dir.path());
+    // Without the agent its group would wait for ten minutes.
+    services.node(3).kill_all();
+    wait_until("the group runs elsewhere", DEADLINE, || {
+        let web = services.try_json(1, &["group", "show", "Web"])?;
+        (web["state"] == "Online" && web["owner"] != "n3").then_some(())
+    });
+    let actions = std::fs::read_to_string(machine.with_extension("actions")).unwrap();
+    // The leader tries again if the lease expires while the agent runs.
+    assert!(!actions.is_empty() && actions.replace("off\nstatus\n", "").is_empty(), "{actions}");
+    let events = services.json(1, &["events", "--for", "Web"]).to_string();
+    assert!(events.contains("the machine of n3 was switched off"), "{events}");
+}
+
+#[test]
+fn unsafe_agents_are_refused_and_new_agent_replaces_old() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap_with_short_lease(dir.path(), 1);
+    let resources = || services.json(1, &["resource", "list"]).as_array().unwrap().len();
+    let before = resources();
+    for agent in ["fence_scsi", "fence_ifmib", "reboot"] {
+        let refused = services.refused(1, &["node", "power-agent", "n1", agent]);
+        assert_eq!(refused["name"], "ERROR_RESOURCE_FAILED");
+    }
+    assert_eq!(resources(), before);
+    for agent in ["fence_ipmilan", "fence_redfish"] {
+        services.json(1, &["node", "power-agent", "n1", agent, "ip=127.0.0.1"]);
+        assert_eq!(resources(), before + 1);
+    }
+    services.json(1, &["node", "power-agent", "n1", "--none"]);
+    assert_eq!(resources(), before);
+}

@@ -1,0 +1,9 @@
+//! Tests of the life cycle of nodes and services: joining, eviction, upgrade, shutdown, and integration with the
+//! service manager.
+
+pub(crate) mod cluster_size;
+pub(crate) mod joining;
+pub(crate) mod limits;
+pub(crate) mod sd_notify;
+pub(crate) mod shutdown;
+pub(crate) mod upgrade;

@@ -1,0 +1,9 @@
+//! Tests of resource types and of the settings of resources and groups.
+
+pub(crate) mod applications;
+pub(crate) mod disks;
+pub(crate) mod drbd;
+pub(crate) mod group_dependencies;
+pub(crate) mod maintenance_mode;
+pub(crate) mod network_names;
+pub(crate) mod ocf_agents;

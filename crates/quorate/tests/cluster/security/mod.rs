@@ -1,0 +1,6 @@
+//! Tests of access control, authentication of clients and peers, and handling of invalid input.
+
+pub(crate) mod access_list;
+pub(crate) mod bad_input;
+pub(crate) mod node_keys;
+pub(crate) mod tokens;

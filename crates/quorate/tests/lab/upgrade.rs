@@ -1,0 +1,67 @@
+//! The owner of an address becomes another program again and again, and a client does not notice.
+
+use crate::fixture::{RoleFixture, assert_single_owner, start_fixture};
+use lab::quorate::Address;
+use lab::{Process, monotonic_ns};
+
+/// Hand-overs in a row. More: `QUORATE_HAND_OVERS=100`.
+const HAND_OVERS: u32 = 10;
+
+fn hand_over_count() -> u32 {
+    std::env::var("QUORATE_HAND_OVERS").ok().and_then(|value| value.parse().ok()).unwrap_or(HAND_OVERS)
+}
+
+/// Hosts and applications: all that must stay the same.
+fn hosted_pids(fixture: &RoleFixture, node: &str) -> Vec<u32> {
+    let is_hosted = |process: &Process| !fixture.cluster.is_service(process);
+    fixture
+        .lab
+        .node(node)
+        .processes()
+        .into_iter()
+        .filter(|process| is_hosted(process))
+        .map(|process| process.pid)
+        .collect()
+}
+
+fn hand_over(fixture: &RoleFixture, node: &str) {
+    fixture.cluster.json(&fixture.lab, node, &["node", "hand-over"]).unwrap_or_else(|error| panic!("{error}"));
+}
+
+#[test]
+fn hand_overs_lose_no_client_request() {
+    let Some(fixture) = start_fixture(None, Address::Resource) else { return };
+    let owner = fixture.settle_with_leader(true);
+    let before = hosted_pids(&fixture, &owner);
+    let from = monotonic_ns();
+    for round in 1..=hand_over_count() {
+        let started_at = monotonic_ns();
+        hand_over(&fixture, &owner);
+        let observed = fixture.outage_since(started_at);
+        assert_eq!(observed.path(), owner, "hand-over {round}: {observed:?}");
+    }
+    let observed = fixture.outage_since(from);
+    assert_single_owner(&observed);
+    assert_eq!(observed.path(), owner, "one owner, all the time: {observed:?}");
+    let missed = lab::count_unanswered(&fixture.probe.responses(), from);
+    eprintln!(
+        "{} hand-overs: longest gap {:.0} ms, {missed} answers missed",
+        hand_over_count(),
+        observed.longest_gap_ms
+    );
+    assert_eq!(missed, 0, "{observed:?}");
+    assert!(before.iter().all(|pid| hosted_pids(&fixture, &owner).contains(pid)), "what the host runs is the same");
+    assert_eq!(fixture.settle(), owner);
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn fails_over_when_killed_right_after_hand_over() {
+    let Some(fixture) = start_fixture(None, Address::Resource) else { return };
+    let owner = fixture.settle();
+    hand_over(&fixture, &owner);
+    let kill = |owner: &str| fixture.lab.node(owner).kill_at_once(|process| fixture.cluster.is_service(process));
+    let observed = fixture.inject(&owner, kill, |node| node != owner);
+    assert_single_owner(&observed);
+    eprintln!("after the death of a successor: {:.0} ms", observed.longest_gap_ms);
+}

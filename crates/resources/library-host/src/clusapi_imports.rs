@@ -1,0 +1,110 @@
+//! The functions of clusapi that the library itself is linked with. A handle is a number that only the same copy of libclusapi understands, so
+//! the key that `Open` gets is opened by that one.
+
+use crate::library::export;
+use crate::{format_message, lock};
+use libloading::os::unix::Library as File;
+use model::Win32Code;
+use resource_abi::{Handle, Text};
+use std::ptr::{null, null_mut, without_provenance_mut};
+use std::sync::Mutex;
+use std::time::Duration;
+
+/// KEY_ALL_ACCESS.
+const KEY_ALL_ACCESS: u32 = 0xF003F;
+/// Where the private properties of a resource are, below its own key.
+const PARAMETERS: &str = "Parameters";
+
+type OpenCluster = unsafe extern "C" fn(Text) -> Handle;
+type GetClusterKey = unsafe extern "C" fn(Handle, u32) -> Handle;
+type OpenKey = unsafe extern "C" fn(Handle, Text, u32, *mut Handle) -> i32;
+type CreateKey = unsafe extern "C" fn(Handle, Text, u32, u32, Handle, *mut Handle, *mut u32) -> i32;
+type CloseKey = unsafe extern "C" fn(Handle) -> i32;
+type GetLastError = unsafe extern "C" fn() -> u32;
+type WaitForSingleObject = unsafe extern "C" fn(Handle, u32) -> u32;
+
+pub(crate) struct ClusterApi {
+    open_cluster: OpenCluster,
+    cluster_key: GetClusterKey,
+    open_key: OpenKey,
+    create_key: CreateKey,
+    close_key: CloseKey,
+    last_error: GetLastError,
+    wait: WaitForSingleObject,
+    /// Where the service of this node listens.
+    socket: Vec<u16>,
+    /// The number of the database's root key, once it is open.
+    root: Mutex<usize>,
+}
+
+impl ClusterApi {
+    pub(crate) fn resolve(file: &File, socket: &str) -> Option<ClusterApi> {
+        Some(ClusterApi {
+            open_cluster: export(file, c"OpenCluster")?,
+            cluster_key: export(file, c"GetClusterKey")?,
+            open_key: export(file, c"ClusterRegOpenKey")?,
+            create_key: export(file, c"ClusterRegCreateKey")?,
+            close_key: export(file, c"ClusterRegCloseKey")?,
+            last_error: export(file, c"quorate_GetLastError")?,
+            wait: export(file, c"quorate_WaitForSingleObject")?,
+            socket: format_message::to_wide(socket),
+            root: Mutex::new(0),
+        })
+    }
+
+    /// Opens the key of a resource by its path. Libraries expect that there is a key for its properties, also when none is set.
+    pub(crate) fn open_resource(&self, path: &str) -> Result<Handle, Win32Code> {
+        let (path, mut key) = (format_message::to_wide(path), null_mut());
+        // SAFETY: texts end in a zero, and the key's place is there.
+        match unsafe { (self.open_key)(self.root()?, path.as_ptr(), KEY_ALL_ACCESS, &raw mut key) } {
+            0 => {}
+            code => return Err(Win32Code(code.cast_unsigned())),
+        }
+        let (parameters, mut subkey) = (format_message::to_wide(PARAMETERS), null_mut());
+        // SAFETY: as above; null asks for nothing.
+        unsafe {
+            (self.create_key)(key, parameters.as_ptr(), 0, KEY_ALL_ACCESS, null_mut(), &raw mut subkey, null_mut())
+        };
+        self.close_key(subkey);
+        Ok(key)
+    }
+
+    fn root(&self) -> Result<Handle, Win32Code> {
+        let mut root = lock(&self.root);
+        if *root == 0 {
+            // An older service did not say where it listens.
+            let socket = if self.socket.len() > 1 { self.socket.as_ptr() } else { null() };
+            // SAFETY: a text that ends in a zero; null leads to null.
+            let key = unsafe { (self.cluster_key)((self.open_cluster)(socket), KEY_ALL_ACCESS) };
+            if key.is_null() {
+                return Err(self.last_error());
+            }
+            *root = key.addr();
+        }
+        Ok(without_provenance_mut(*root))
+    }
+
+    pub(crate) fn close_key(&self, key: Handle) {
+        // SAFETY: it takes a number.
+        unsafe { (self.close_key)(key) };
+    }
+
+    /// Of the calling thread.
+    pub(crate) fn last_error(&self) -> Win32Code {
+        // SAFETY: it takes nothing.
+        Win32Code(unsafe { (self.last_error)() })
+    }
+
+    /// Waits for an event: whether it was signalled; `None` when there is no such event any more.
+    pub(crate) fn wait(&self, event: usize, timeout: Duration) -> Option<bool> {
+        const SIGNALLED: u32 = 0;
+        const TIMED_OUT: u32 = Win32Code::WAIT_TIMEOUT.0;
+        let milliseconds = u32::try_from(timeout.as_millis()).unwrap_or(u32::MAX);
+        // SAFETY: it takes numbers.
+        match unsafe { (self.wait)(without_provenance_mut(event), milliseconds) } {
+            SIGNALLED => Some(true),
+            TIMED_OUT => Some(false),
+            _ => None,
+        }
+    }
+}

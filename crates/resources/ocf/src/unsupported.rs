@@ -1,0 +1,142 @@
+//! Agents that no cluster of this version runs, and what takes their place.
+
+use crate::metadata::AgentMetadata;
+use resource_types::ADDRESS_TYPES;
+use resource_types::ocf::AgentName;
+
+/// Why an agent cannot be a resource.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct UnsupportedAgent {
+    /// A sentence.
+    pub why: String,
+    /// The resource type that takes its place.
+    pub replacement: Option<&'static str>,
+}
+
+struct UnsupportedGroup {
+    why: &'static str,
+    replacement: Option<&'static str>,
+    agents: &'static [&'static str],
+}
+
+const IPV4_TYPE: &str = ADDRESS_TYPES[0];
+const IPV6_TYPE: &str = ADDRESS_TYPES[1];
+const ADDRESS_REASON: &str = "an address outlives the processes of a node, so it needs more than a lease, and the cluster has a resource type of its own for it";
+
+/// Of the provider `heartbeat`, which is Debian's package `resource-agents`.
+const UNSUPPORTED: &[UnsupportedGroup] = &[
+    UnsupportedGroup { why: ADDRESS_REASON, replacement: Some(IPV4_TYPE), agents: &["IPaddr", "IPaddr2", "VIPArip"] },
+    UnsupportedGroup { why: ADDRESS_REASON, replacement: Some(IPV6_TYPE), agents: &["IPv6addr"] },
+    UnsupportedGroup {
+        why: "a disk outlives the processes of a node, so it needs more than a lease, and no other node could know that it is free",
+        replacement: None,
+        agents: &[
+            "EvmsSCC",
+            "Evmsd",
+            "ICP",
+            "LVM",
+            "LVM-activate",
+            "LinuxSCSI",
+            "ManageRAID",
+            "Raid1",
+            "ServeRAID",
+            "clvm",
+            "crypt",
+            "gcp-pd-move",
+            "iSCSILogicalUnit",
+            "iSCSITarget",
+            "iscsi",
+            "lvmlockd",
+            "mdraid",
+            "mpathpersist",
+            "nfsserver",
+            "nvmet-namespace",
+            "nvmet-port",
+            "nvmet-subsystem",
+            "openstack-cinder-volume",
+            "scsi2reservation",
+            "sfex",
+            "sg_persist",
+            "vdo-vol",
+        ],
+    },
+    UnsupportedGroup {
+        why: "it only tells Pacemaker something; this cluster has health checks, events and notifications of its own",
+        replacement: None,
+        agents: &[
+            "ClusterMon",
+            "NodeUtilization",
+            "SysInfo",
+            "azure-events",
+            "azure-events-az",
+            "ethmonitor",
+            "lxd-info",
+            "machine-info",
+            "openstack-info",
+            "ovsmonitor",
+            "pingd",
+            "storage-mon",
+        ],
+    },
+];
+
+/// They can be promoted and also run as one instance that is not.
+const SINGLE_INSTANCE_CAPABLE: &[&str] = &["SAPInstance", "db2", "mysql", "pgsql", "redis"];
+
+pub fn check_allowed(agent: &AgentName, definition: &AgentMetadata) -> Result<(), UnsupportedAgent> {
+    let is_heartbeat = agent.provider == "heartbeat";
+    let name = agent.name.as_str();
+    let refused = |why: &str, replacement| {
+        Err(UnsupportedAgent { why: format!("{agent} cannot be a resource: {why}"), replacement })
+    };
+    if let Some(row) = UNSUPPORTED.iter().find(|row| is_heartbeat && row.agents.contains(&name)) {
+        return refused(row.why, row.replacement);
+    }
+    if definition.has_action("promote") && !(is_heartbeat && SINGLE_INSTANCE_CAPABLE.contains(&name)) {
+        let why = "it runs several instances, of which the cluster promotes one, and here a resource runs on one node at a time";
+        return refused(why, None);
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::metadata::Action;
+
+    #[test]
+    fn unsupported_agents_are_refused_with_reason() {
+        let actions = |names: &[&str]| {
+            let action = |name: &&str| Action { name: (*name).to_owned(), timeout: None, interval: None, depth: 0 };
+            AgentMetadata {
+                description: String::new(),
+                parameters: Vec::new(),
+                actions: names.iter().map(action).collect(),
+            }
+        };
+        let (plain, promoted) = (actions(&["start"]), actions(&["start", "promote"]));
+        let check = |name: &str, definition| check_allowed(&AgentName::parse(name).expect("a name"), definition);
+        assert_eq!(check("ocf:heartbeat:nginx", &plain), Ok(()));
+        assert_eq!(check("ocf:heartbeat:pgsql", &promoted), Ok(()));
+        assert_eq!(check("ocf:mine:LVM", &plain), Ok(()), "that of another provider is another one");
+        assert_eq!(check("ocf:heartbeat:Filesystem", &plain), Ok(()), "the cluster waits for its node");
+        for (name, definition, why) in [
+            ("ocf:heartbeat:IPaddr2", &plain, "more than a lease"),
+            ("ocf:heartbeat:LVM-activate", &plain, "a disk"),
+            ("ocf:heartbeat:galera", &promoted, "promotes one"),
+            ("ocf:mine:pgsql", &promoted, "promotes one"),
+        ] {
+            let refused = check(name, definition).expect_err(name);
+            assert!(refused.why.contains(why), "{refused:?}");
+        }
+    }
+
+    #[test]
+    fn unsupported_list_has_no_duplicates() {
+        let mut agents: Vec<&str> = UNSUPPORTED.iter().flat_map(|refused| refused.agents).copied().collect();
+        let count = agents.len();
+        agents.sort_unstable();
+        agents.dedup();
+        assert_eq!(agents.len(), count);
+    }
+}

@@ -1,0 +1,48 @@
+//! Waiting for a descriptor to be ready: one of the kernel's own kinds, such as a timer or a process, or one that is seldom waited for.
+
+use rustix::io::Errno;
+use std::io;
+use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd};
+use tokio::io::Interest;
+use tokio::io::unix::AsyncFd;
+
+/// Must be called within the runtime.
+pub(crate) fn watch(descriptor: OwnedFd) -> io::Result<AsyncFd<OwnedFd>> {
+    watch_for(descriptor, Interest::READABLE)
+}
+
+#[allow(deprecated, reason = "its replacement is unsafe for kinds of descriptor that may be closed; these two are not")]
+fn watch_for<Descriptor: AsRawFd>(descriptor: Descriptor, interest: Interest) -> io::Result<AsyncFd<Descriptor>> {
+    AsyncFd::with_interest(descriptor, interest)
+}
+
+/// A non-blocking descriptor that the runtime only watches from the first time that it is not ready. What a health check has to say is mostly there when
+/// it is asked for, and then nothing wakes the host for it. There may be one of these for a descriptor at a time.
+pub(crate) struct LazyAsyncFd<'a> {
+    descriptor: BorrowedFd<'a>,
+    interest: Interest,
+    watched: Option<AsyncFd<BorrowedFd<'a>>>,
+}
+
+impl<'a> LazyAsyncFd<'a> {
+    pub(crate) fn new(descriptor: BorrowedFd<'a>, interest: Interest) -> LazyAsyncFd<'a> {
+        LazyAsyncFd { descriptor, interest, watched: None }
+    }
+
+    /// Reads or writes as soon as that does not block.
+    pub(crate) async fn when_ready<T>(
+        &mut self,
+        mut operation: impl FnMut(BorrowedFd<'a>) -> io::Result<T>,
+    ) -> io::Result<T> {
+        let watched = match &mut self.watched {
+            Some(watched) => watched,
+            unwatched => match operation(self.descriptor) {
+                Err(error) if Errno::from_io_error(&error) == Some(Errno::AGAIN) => {
+                    unwatched.insert(watch_for(self.descriptor, self.interest)?)
+                }
+                done => return done,
+            },
+        };
+        watched.async_io(self.interest, |descriptor| operation(*descriptor)).await
+    }
+}

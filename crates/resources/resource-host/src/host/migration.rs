@@ -1,0 +1,120 @@
+//! What another node hands over while it runs comes here before its group does. It is received without running any of it, and waits for the start of
+//! the attempt that goes on with it. If that attempt does not come, or starts afresh, nothing of it is left.
+
+use crate::host::Host;
+use crate::monitor::context_factory::AttemptContext;
+use crate::monitor::reporter::AttemptReporter;
+use crate::process::attempt::{AttemptProcesses, SpawnPolicy};
+use crate::process::children::Owner;
+use host_proto::host::{Controlled, Receive, from_host};
+use host_proto::start_from_wire;
+use model::{Attempt, Win32Code};
+use proto::DecodeError;
+use proto::error::required;
+use resource_types::{Context, Failure, Reporter, ResourceType, Start, Stream};
+use std::rc::Rc;
+use tokio::sync::oneshot;
+use tokio::task::{JoinHandle, spawn_local};
+use tokio::time::timeout;
+
+pub(crate) struct IncomingMigration {
+    attempt: Attempt,
+    processes: Rc<AttemptProcesses>,
+    claimed: oneshot::Sender<()>,
+    /// Ends when it is taken, with the type that has received it; or without one, because that has failed.
+    receiving: JoinHandle<Option<Box<dyn ResourceType>>>,
+}
+
+impl IncomingMigration {
+    /// The type to go on with, if this start does. Otherwise nothing that was received is left when this ends.
+    pub(crate) async fn claim(self, start: &Start, reporter: &AttemptReporter) -> Option<Box<dyn ResourceType>> {
+        if start.continues && start.attempt == self.attempt {
+            // One that has failed does not hear it.
+            let _ = self.claimed.send(());
+            if let Ok(Some(migrated)) = self.receiving.await {
+                return Some(migrated);
+            }
+            reporter.log(Stream::Host, "what came from another node is lost: it starts afresh");
+        } else {
+            self.receiving.abort();
+        }
+        self.processes.kill_all().await;
+        None
+    }
+}
+
+impl Host {
+    /// Answers when it can come, or why it cannot.
+    pub(crate) fn handle_receive(&mut self, request: Receive) -> Result<(), DecodeError> {
+        let start = start_from_wire(required(request.start, "receive.start")?)?;
+        let (resource, attempt) = (start.resource, start.attempt);
+        let processes = self.processes_of(&start);
+        let reporter = Rc::new(AttemptReporter::new(Rc::clone(&self.outbox), &start));
+        let earlier = self.migrations.remove(&resource);
+        let AttemptContext { context, .. } =
+            self.context_factory.build(start, Rc::clone(&processes), &reporter, Rc::default());
+        let (outbox, (claimed, wait)) = (Rc::clone(&self.outbox), oneshot::channel());
+        let receiving = spawn_local(async move {
+            if let Some(earlier) = earlier {
+                // It is not the one that is to come: that was begun anew.
+                earlier.claim(&Start { continues: false, ..context.start.clone() }, &reporter).await;
+            }
+            let prepared = prepare(&context).await;
+            let (code, output) = match &prepared {
+                Ok(_) => (Win32Code::ERROR_SUCCESS, String::new()),
+                Err(failure) => (failure.code, failure.message.clone()),
+            };
+            let response = Controlled { call: request.call, code: code.number(), output: output.into(), size: 0 };
+            outbox.send(from_host::Message::Controlled(response));
+            hold_until_claimed(prepared.ok()?, &context, wait).await
+        });
+        self.migrations.insert(resource, IncomingMigration { attempt, processes, claimed, receiving });
+        Ok(())
+    }
+
+    /// Those of an attempt, which may have been received before its start.
+    pub(crate) fn processes_of(&self, start: &Start) -> Rc<AttemptProcesses> {
+        match self.migrations.get(&start.resource).filter(|migration| migration.attempt == start.attempt) {
+            Some(migration) => Rc::clone(&migration.processes),
+            None => {
+                let owner = Owner { resource: start.resource, attempt: start.attempt };
+                Rc::new(AttemptProcesses::new(Rc::clone(&self.context_factory.spawner), owner, SpawnPolicy::UnderLease))
+            }
+        }
+    }
+}
+
+async fn prepare(context: &Context) -> Result<Box<dyn ResourceType>, Failure> {
+    let unknown = || Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, "this node does not know its type");
+    let mut incoming = (resource_types::implementation(&context.start.type_name).ok_or_else(unknown)?.create)();
+    let preparing = async {
+        incoming.open(context).await?;
+        incoming.receive(context).await
+    };
+    let timed_out = |_| Err(Failure::new(Win32Code::ERROR_TIMEOUT, "it took too long to prepare for it"));
+    timeout(context.start.call_timeout(), preparing).await.unwrap_or_else(timed_out)?;
+    Ok(incoming)
+}
+
+/// Until it is taken, or fails.
+async fn hold_until_claimed(
+    mut incoming: Box<dyn ResourceType>,
+    context: &Context,
+    claimed: oneshot::Receiver<()>,
+) -> Option<Box<dyn ResourceType>> {
+    let failed = async {
+        match incoming.watch_failure(context) {
+            Some(failure) => failure.await,
+            None => std::future::pending().await,
+        }
+    };
+    tokio::select! {
+        biased;
+        failure = failed => {
+            context.log(Stream::Host, &format!("it does not come from another node: {}", failure.message));
+            return None;
+        }
+        _ = claimed => {}
+    }
+    Some(incoming)
+}

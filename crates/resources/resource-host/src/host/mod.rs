@@ -1,0 +1,577 @@
+//! The host itself: takes the service's messages, starts and stops attempts, and decides when to let go (leases 8).
+//!
+//! Everything but the `keeper` runs on one thread. The kernel's promise to kill a process with its parent is about the thread
+//! that made it, and a host of one thread needs no locks.
+
+pub(crate) mod decode;
+pub(crate) mod migration;
+pub(crate) mod release;
+
+use crate::lease::keeper::Keeper;
+use crate::lease::{Lease, Renewals};
+use crate::monitor::context_factory::{AttemptContext, ContextFactory};
+use crate::monitor::controls::ControlSender;
+use crate::monitor::property_updates::PropertyUpdates;
+use crate::network::addresses::{HostAddresses, gate_name};
+use crate::process::cgroup::Cgroup;
+use crate::process::children::Children;
+use crate::storage::checkpoints::Checkpoints;
+
+use crate::libraries::{self, AttemptLibrary, LibraryHosts};
+use crate::monitor::check_schedule::InFlightCounter;
+use crate::monitor::maintenance::Maintenance;
+use crate::monitor::reporter::{AttemptReporter, Status};
+use crate::monitor::{Completion, Monitor, StopCommand};
+use crate::network::dns_names::HostNames;
+use crate::outbox::Outbox;
+use crate::process::attempt::{Spawner, no_lease};
+use crate::process::shared_programs::SharedPrograms;
+use crate::services::HostServices;
+use migration::IncomingMigration;
+
+use crate::monitor::terminations::Terminations;
+use crate::realtime;
+use crate::wire::{FrameReader, WireError};
+use host_proto::host::{Control, Controlled, Hello, LeaseCut, Peers, Ready, ToHost, from_host, to_host};
+use host_proto::start_from_wire;
+use model::{Attempt, BootTime, Epoch, GroupId, ReleaseCause, ResourceId, Win32Code};
+use proto::DecodeError;
+use resource_types::{Failure, NodeIdentity, Start};
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::fmt;
+use std::fs::File;
+use std::io;
+use std::net::SocketAddr;
+use std::os::fd::{AsFd, OwnedFd};
+use std::process::ExitCode;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::net::UnixStream;
+use tokio::net::unix::OwnedReadHalf;
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::mpsc;
+use tokio::task::{JoinHandle, JoinSet, LocalSet, spawn_local};
+
+/// How long the last messages to the service may take.
+const FINAL_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Runs a host on the connection that [`crate::launch::launch`] made. Returns when everything is let go.
+pub fn run() -> ExitCode {
+    let outcome = tokio::runtime::Builder::new_current_thread().enable_all().build().and_then(|runtime| {
+        let served = LocalSet::new().block_on(&runtime, serve());
+        // A thread may still wait for a mount that hangs.
+        runtime.shutdown_background();
+        served
+    });
+    match outcome {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            // Standard error is the service's, which may be gone.
+            let _ = io::Write::write_fmt(&mut io::stderr(), format_args!("resource-host: {error}\n"));
+            ExitCode::FAILURE
+        }
+    }
+}
+
+pub(crate) type ServiceReader = FrameReader<OwnedReadHalf>;
+
+async fn serve() -> io::Result<()> {
+    // Handlers that do nothing: what ends a terminal's processes does not end the host. Its service does, by going.
+    for kind in [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()] {
+        let _ = signal(kind)?;
+    }
+    realtime::lock_memory();
+    // Inherited by the subreapers, which would each take 4 MB, and the time to clear them.
+    let _ = rustix::thread::disable_transparent_huge_pages(true);
+    let (socket, lease) = take_connection()?;
+    let renewals = Arc::new(Renewals::new(lease)?);
+    let lease = Lease::new(Arc::clone(&renewals))?;
+    let (reading, writing) = socket.into_split();
+    let mut reader = FrameReader::new(reading);
+    let Some(hello) = read_hello(&mut reader).await? else { return Ok(()) };
+    let outbox = Rc::new(Outbox::default());
+    let mut host = Host::new(hello, lease, renewals, Rc::clone(&outbox))?;
+    let delivery = spawn_local({
+        let outbox = Rc::clone(&outbox);
+        async move { outbox.deliver(writing).await }
+    });
+    spawn_local(reap_children(Rc::clone(&host.context_factory.spawner.children), signal(SignalKind::child())?));
+    spawn_local({
+        let lease = Rc::clone(&host.context_factory.spawner.lease);
+        async move { lease.track_renewals().await }
+    });
+    let cause = host.serve_until_release(&mut reader).await;
+    release::release(host, cause, &mut reader).await;
+    outbox.close();
+    // A service that does not read will see the end of the connection.
+    let _ = tokio::time::timeout(FINAL_FLUSH_TIMEOUT, delivery).await;
+    Ok(())
+}
+
+/// Standard input is the socket to the service and standard output the pipe of the lease: the two descriptors that a program
+/// can take over by name. Both then point to nothing, so that no child gets them.
+fn take_connection() -> io::Result<(UnixStream, OwnedFd)> {
+    let socket = std::os::unix::net::UnixStream::from(io::stdin().as_fd().try_clone_to_owned()?);
+    socket.set_nonblocking(true)?;
+    let lease: OwnedFd = io::stdout().as_fd().try_clone_to_owned()?;
+    rustix::stdio::dup2_stdin(File::open("/dev/null")?)?;
+    rustix::stdio::dup2_stdout(File::options().write(true).open("/dev/null")?)?;
+    Ok((UnixStream::from_std(socket)?, lease))
+}
+
+/// `None` when the service went away before it said anything.
+async fn read_hello(reader: &mut ServiceReader) -> io::Result<Option<Hello>> {
+    match reader.next::<ToHost>().await {
+        Ok(Some(ToHost { message: Some(to_host::Message::Hello(hello)) })) => Ok(Some(hello)),
+        Ok(None) => Ok(None),
+        Ok(Some(_)) => Err(io::Error::new(io::ErrorKind::InvalidData, "the first message was not Hello")),
+        Err(error) => Err(io::Error::new(io::ErrorKind::InvalidData, error.to_string())),
+    }
+}
+
+/// Each ended child is a signal; several at once may be one.
+async fn reap_children(children: Rc<Children>, mut ended: tokio::signal::unix::Signal) {
+    while ended.recv().await.is_some() {
+        children.reap();
+    }
+}
+
+/// Lets as many resources run as the system allows; what applications get is the limit there was.
+fn raise_file_limit() -> Option<u64> {
+    let limit = getrlimit(Resource::Nofile);
+    // The old limit is enough for a few hundred resources.
+    let _ = setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, maximum: limit.maximum });
+    limit.current
+}
+
+/// The latest attempt of a resource that the host was told of.
+struct AttemptRecord {
+    /// Counts the starts of this host: a dependent starts after what it depends on.
+    start_sequence: u64,
+    group: GroupId,
+    epoch: Epoch,
+    attempt: Attempt,
+    commands: mpsc::UnboundedSender<StopCommand>,
+    reporter: Rc<AttemptReporter>,
+    completion: Rc<Completion>,
+    maintenance: Rc<Maintenance>,
+    all_nodes_are_members: Rc<Cell<bool>>,
+    library: Rc<AttemptLibrary>,
+    property_updates: Rc<PropertyUpdates>,
+    controls: ControlSender,
+    checkpoints: Rc<Checkpoints>,
+    /// A newer attempt that was refused because this one was not over.
+    refused: Option<Attempt>,
+}
+
+pub(crate) struct Host {
+    pub(crate) context_factory: ContextFactory,
+    libraries: Rc<LibraryHosts>,
+    pub(crate) outbox: Rc<Outbox>,
+    pub(crate) release_seed: Vec<u8>,
+    pub(crate) peers: Vec<SocketAddr>,
+    /// Every group of which a start was ever asked, with the latest epoch.
+    pub(crate) groups: BTreeMap<GroupId, Epoch>,
+    pub(crate) monitors: JoinSet<()>,
+    records: BTreeMap<ResourceId, AttemptRecord>,
+    start_count: u64,
+    pub(crate) terminations: Rc<Terminations>,
+    /// What may come from other nodes, with its next attempt.
+    pub(crate) migrations: BTreeMap<ResourceId, IncomingMigration>,
+    /// Ends what an earlier host has left. Nothing starts before that.
+    preparing: Option<JoinHandle<()>>,
+    /// Takes everything offline in order.
+    finishing: Option<JoinHandle<()>>,
+}
+
+/// Why the service cannot be understood.
+enum ProtocolError {
+    Wire(WireError),
+    Message(DecodeError),
+    /// Only one Hello is said.
+    SecondHello,
+}
+
+impl fmt::Display for ProtocolError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            ProtocolError::Wire(error) => error.fmt(f),
+            ProtocolError::Message(error) => error.fmt(f),
+            ProtocolError::SecondHello => f.write_str("Hello was said twice"),
+        }
+    }
+}
+
+enum ServeError {
+    Protocol(ProtocolError),
+    Io(io::Error),
+}
+
+impl From<io::Error> for ServeError {
+    fn from(error: io::Error) -> ServeError {
+        ServeError::Io(error)
+    }
+}
+
+impl Host {
+    fn new(hello: Hello, lease: Lease, renewals: Arc<Renewals>, outbox: Rc<Outbox>) -> io::Result<Host> {
+        let invalid = |error: DecodeError| io::Error::new(io::ErrorKind::InvalidData, error.to_string());
+        let node = Rc::new(decode::node_identity(&hello).map_err(invalid)?);
+        let cgroup = if hello.without_cgroups { None } else { create_cgroup(&node, &outbox) };
+        let children = Rc::new(Children::new(&node.state_dir, node.incarnation, cgroup)?);
+        let lease = Rc::new(lease);
+        let keeper = Keeper::start(renewals, gate_name(&node.state_dir))?;
+        keeper.set_guard(children.guard_pipe()?);
+        let addresses =
+            Rc::new(HostAddresses::new(keeper, Rc::clone(&lease), Rc::new(HostNames::new()), &node.state_dir));
+        // While there is no hurry. If it fails, the first address tries again.
+        let loading = Rc::clone(&addresses);
+        spawn_local(async move { loading.keeper().load_gates().await });
+        let services = HostServices::new(Rc::clone(&lease), Rc::clone(&children), Rc::clone(&node), Rc::clone(&outbox));
+        let services = Rc::new(services);
+        let (file_limit, shared) = (raise_file_limit(), SharedPrograms::default());
+        let spawner =
+            Rc::new(Spawner { lease, children, node, file_limit, shared, starting_checks: InFlightCounter::default() });
+        let libraries = Rc::new(LibraryHosts::new(Rc::clone(&spawner), Rc::clone(&outbox)));
+        let context_factory = ContextFactory { spawner, addresses, services };
+        let terminations = Terminations::load(context_factory.clone(), Rc::clone(&outbox))?;
+        let mut host = Host {
+            context_factory,
+            libraries,
+            outbox,
+            release_seed: hello.release_seed.to_vec(),
+            peers: Vec::new(),
+            groups: BTreeMap::new(),
+            monitors: JoinSet::new(),
+            records: BTreeMap::new(),
+            start_count: 0,
+            terminations: Rc::new(terminations),
+            migrations: BTreeMap::new(),
+            preparing: None,
+            finishing: None,
+        };
+        host.handle_peers(hello.peers.unwrap_or_default());
+        host.prepare();
+        Ok(host)
+    }
+
+    /// The service hears that the host is ready when nothing is left of an earlier one (leases 10).
+    fn prepare(&mut self) {
+        if self.terminations.is_empty() {
+            return self.send_ready();
+        }
+        self.outbox.log_host("an earlier host has left resources that only `terminate` ends: it is called first");
+        self.preparing = Some(spawn_local(Rc::clone(&self.terminations).terminate_leftovers()));
+    }
+
+    pub(crate) fn stop_preparing(&mut self) {
+        if let Some(preparing) = self.preparing.take() {
+            preparing.abort();
+        }
+    }
+
+    fn send_ready(&self) {
+        self.outbox.send(from_host::Message::Ready(Ready { pid: std::process::id(), protocol: crate::PROTOCOL }));
+    }
+
+    /// Serves until there is a reason to let go. What keeps the host from its work is one, too.
+    async fn serve_until_release(&mut self, reader: &mut ServiceReader) -> ReleaseCause {
+        match self.serve_messages(reader).await {
+            Ok(cause) => cause,
+            Err(ServeError::Protocol(error)) => {
+                self.outbox.log_host(&format!("the service cannot be understood: {error}"));
+                ReleaseCause::ServiceDied
+            }
+            Err(ServeError::Io(error)) => {
+                self.outbox.log_host(&format!("the host cannot go on: {error}"));
+                ReleaseCause::ServiceDied
+            }
+        }
+    }
+
+    async fn serve_messages(&mut self, reader: &mut ServiceReader) -> Result<ReleaseCause, ServeError> {
+        let lease = Rc::clone(&self.context_factory.spawner.lease);
+        let children = Rc::clone(&self.context_factory.spawner.children);
+        loop {
+            tokio::select! {
+                biased;
+                ended = lease.expired() => {
+                    ended?;
+                    return Ok(ReleaseCause::LeaseEnded);
+                }
+                message = reader.next::<ToHost>() => match message {
+                    Ok(Some(message)) => self.handle(message).map_err(ServeError::Protocol)?,
+                    Ok(None) => return Ok(ReleaseCause::ServiceDied),
+                    Err(error) => return Err(ServeError::Protocol(ProtocolError::Wire(error))),
+                },
+                prepared = join(&mut self.preparing) => {
+                    prepared?;
+                    self.preparing = None;
+                    self.send_ready();
+                }
+                finished = join(&mut self.finishing) => {
+                    finished?;
+                    return Ok(ReleaseCause::Stopped);
+                }
+                died = children.guard_died() => {
+                    died?;
+                    self.outbox.log_host("the guard has died; another one is started");
+                    children.replace_guard(lease.until())?;
+                    self.context_factory.addresses.keeper().set_guard(children.guard_pipe()?);
+                }
+                Some(ended) = self.monitors.join_next() => {
+                    // A broken invariant: the host dies, and its guard ends what it ran.
+                    ended.expect("a monitor does not panic");
+                }
+            }
+        }
+    }
+
+    fn handle(&mut self, message: ToHost) -> Result<(), ProtocolError> {
+        match message.message {
+            Some(to_host::Message::Hello(_)) => return Err(ProtocolError::SecondHello),
+            Some(to_host::Message::Peers(peers)) => self.handle_peers(peers),
+            Some(to_host::Message::Start(start)) => {
+                self.handle_start(start_from_wire(start).map_err(ProtocolError::Message)?);
+            }
+            Some(to_host::Message::Stop(stop)) => {
+                let resource = decode::resource_id(&stop.resource).map_err(ProtocolError::Message)?;
+                self.handle_command(resource, Attempt(stop.attempt), StopCommand::Stop, stop.all_nodes_are_members);
+            }
+            Some(to_host::Message::Terminate(terminate)) => {
+                let resource = decode::resource_id(&terminate.resource).map_err(ProtocolError::Message)?;
+                self.handle_command(
+                    resource,
+                    Attempt(terminate.attempt),
+                    StopCommand::Terminate,
+                    terminate.all_nodes_are_members,
+                );
+            }
+            Some(to_host::Message::Maintain(maintain)) => {
+                let resource = decode::resource_id(&maintain.resource).map_err(ProtocolError::Message)?;
+                self.handle_maintain(resource, Attempt(maintain.attempt), maintain.on);
+            }
+            Some(to_host::Message::Control(control)) => self.handle_control(control).map_err(ProtocolError::Message)?,
+            Some(to_host::Message::Change(start)) => {
+                let start = start_from_wire(start).map_err(ProtocolError::Message)?;
+                if let Some(record) = self.records.get(&start.resource).filter(|known| known.attempt == start.attempt) {
+                    record.checkpoints.set_files(&start.checkpoints);
+                    record.property_updates.publish(start.properties);
+                }
+            }
+            Some(to_host::Message::Receive(request)) => self.handle_receive(request).map_err(ProtocolError::Message)?,
+            Some(to_host::Message::NameServer(server)) => self.context_factory.addresses.names.set_server(server),
+            Some(to_host::Message::CutLease(cut)) => self.cut_lease(BootTime(cut.until_ns)),
+            Some(to_host::Message::Finish(_)) => self.handle_finish(),
+            // From a later version; it does not concern this one.
+            None => {}
+        }
+        Ok(())
+    }
+
+    /// Asks the type of a resource that runs here, or the library of a resource or of a type; for any other everything is done by default.
+    fn handle_control(&self, mut request: Control) -> Result<(), DecodeError> {
+        let opening = request.opening.take().map(start_from_wire).transpose()?;
+        let record = match request.resource.is_empty() {
+            true => None,
+            false => self.records.get(&decode::resource_id(&request.resource)?),
+        };
+        let controls = record.map(|record| record.controls.clone()).filter(|controls| controls.supports(request.code));
+        let running = record.map(|record| Rc::clone(&record.library));
+        let (libraries, outbox) = (Rc::clone(&self.libraries), Rc::clone(&self.outbox));
+        spawn_local(async move {
+            let response = match controls {
+                Some(controls) => {
+                    let code = controls.call(request.code, request.input).await.number();
+                    Controlled { call: request.call, code, ..Controlled::default() }
+                }
+                None => libraries::control(&libraries, running.as_deref(), opening, request).await,
+            };
+            outbox.send(from_host::Message::Controlled(response));
+        });
+        Ok(())
+    }
+
+    /// The service hears of it when the guard and the gates keep to it too. Otherwise the later end stands.
+    fn cut_lease(&self, until: BootTime) {
+        let ContextFactory { spawner, addresses, .. } = self.context_factory.clone();
+        let outbox = Rc::clone(&self.outbox);
+        spawn_local(async move {
+            if spawner.lease.cut(until).is_ok() && addresses.keeper().sync_lease().await.is_ok() {
+                outbox.send(from_host::Message::LeaseCut(LeaseCut { until_ns: until.0 }));
+            }
+        });
+    }
+
+    fn handle_peers(&mut self, peers: Peers) {
+        self.peers.clear();
+        for address in peers.addresses {
+            match address.parse() {
+                Ok(address) => self.peers.push(address),
+                Err(_) => self.outbox.log_host(&format!("the peer address `{address}` is not ip:port")),
+            }
+        }
+    }
+
+    fn handle_start(&mut self, start: Start) {
+        let latest = self.groups.entry(start.group).or_insert(start.epoch);
+        *latest = start.epoch.max(*latest);
+        if let Some(record) = self.records.get_mut(&start.resource) {
+            if start.attempt <= record.attempt {
+                if start.attempt == record.attempt {
+                    record.group = start.group;
+                    self.terminations.change_group(start.resource, start.group);
+                }
+                if start.attempt == record.attempt && record.completion.is_done() {
+                    record.reporter.repeat_last();
+                }
+                return;
+            }
+            if !record.completion.is_done() {
+                if record.refused < Some(start.attempt) {
+                    record.refused = Some(start.attempt);
+                    let message = format!("attempt {} is not over", record.attempt.0);
+                    let failure = Failure::new(Win32Code::ERROR_INVALID_STATE, message);
+                    AttemptReporter::new(Rc::clone(&self.outbox), &start).report_failed(&failure, true);
+                }
+                return;
+            }
+            if record.refused >= Some(start.attempt) {
+                return;
+            }
+        }
+        self.start_attempt(start);
+    }
+
+    fn start_attempt(&mut self, mut start: Start) {
+        let reporter = Rc::new(AttemptReporter::new(Rc::clone(&self.outbox), &start));
+        let (sender, commands) = mpsc::unbounded_channel();
+        let completion = Rc::new(Completion::default());
+        let library = Rc::new(AttemptLibrary::new(Rc::clone(&self.libraries)));
+        let (maintenance, all_nodes_are_members, property_updates) =
+            (Rc::default(), Rc::default(), Rc::<PropertyUpdates>::default());
+        let (controls, control_requests) = ControlSender::for_type(&start.type_name);
+        let checkpoints = Rc::new(Checkpoints::new(&std::mem::take(&mut start.checkpoints)));
+        self.start_count += 1;
+        let record = AttemptRecord {
+            start_sequence: self.start_count,
+            group: start.group,
+            epoch: start.epoch,
+            attempt: start.attempt,
+            commands: sender,
+            reporter: Rc::clone(&reporter),
+            completion: Rc::clone(&completion),
+            maintenance: Rc::clone(&maintenance),
+            all_nodes_are_members: Rc::clone(&all_nodes_are_members),
+            library: Rc::clone(&library),
+            property_updates: Rc::clone(&property_updates),
+            controls,
+            checkpoints: Rc::clone(&checkpoints),
+            refused: None,
+        };
+        self.records.insert(start.resource, record);
+        if !self.context_factory.spawner.lease.is_held() || self.finishing.is_some() {
+            reporter.report_failed(&no_lease(), true);
+            completion.set();
+            return;
+        }
+        let processes = self.processes_of(&start);
+        let migration = self.migrations.remove(&start.resource);
+        let AttemptContext { context, processes, addresses, services } =
+            self.context_factory.build(start, processes, &reporter, all_nodes_are_members);
+        let (terminations, start_sequence) = (Rc::clone(&self.terminations), self.start_count);
+        let monitor = Monitor {
+            context,
+            processes,
+            addresses,
+            services,
+            library,
+            reporter,
+            commands,
+            maintenance,
+            property_updates,
+            control_requests,
+            checkpoints,
+            terminations,
+            start_sequence,
+            completion,
+            migration,
+        };
+        self.monitors.spawn_local(monitor.run());
+    }
+
+    /// Counts from the next result of a health check on.
+    fn handle_maintain(&mut self, resource: ResourceId, attempt: Attempt, on: bool) {
+        if let Some(record) = self.records.get(&resource).filter(|record| record.attempt == attempt) {
+            record.maintenance.set(on);
+        }
+    }
+
+    fn handle_command(
+        &mut self,
+        resource: ResourceId,
+        attempt: Attempt,
+        command: StopCommand,
+        all_nodes_are_members: bool,
+    ) {
+        match self.records.get(&resource) {
+            Some(record) if record.attempt == attempt && record.completion.is_done() => record.reporter.repeat_last(),
+            Some(record) if record.attempt == attempt => {
+                record.all_nodes_are_members.set(all_nodes_are_members);
+                // It may be over by the time it would be read; then its last report is under way.
+                let _ = record.commands.send(command);
+            }
+            // Never started here, or long over: nothing of it is left.
+            other => {
+                let epoch = other.map_or(Epoch(0), |record| record.epoch);
+                AttemptReporter::for_attempt(Rc::clone(&self.outbox), resource, epoch, attempt).report(Status::Gone);
+            }
+        }
+    }
+
+    /// Within a group in the opposite order of starting; the groups at the same time.
+    fn handle_finish(&mut self) {
+        if self.finishing.is_some() {
+            return;
+        }
+        let mut groups: BTreeMap<GroupId, Vec<_>> = BTreeMap::new();
+        for record in self.records.values() {
+            let stop = (record.start_sequence, record.commands.clone(), Rc::clone(&record.completion));
+            groups.entry(record.group).or_default().push(stop);
+        }
+        self.finishing = Some(spawn_local(async move {
+            let mut stopping = JoinSet::new();
+            for mut members in groups.into_values() {
+                members.sort_by_key(|(start_sequence, ..)| std::cmp::Reverse(*start_sequence));
+                stopping.spawn_local(async move {
+                    for (_, commands, completion) in members {
+                        let _ = commands.send(StopCommand::Stop);
+                        completion.wait().await;
+                    }
+                });
+            }
+            stopping.join_all().await;
+        }));
+    }
+}
+
+fn create_cgroup(node: &NodeIdentity, outbox: &Outbox) -> Option<Cgroup> {
+    match Cgroup::create_for_incarnation(&node.state_dir, node.incarnation) {
+        Ok(cgroup) => Some(cgroup),
+        Err(error) => {
+            outbox.log_host(&format!("applications run in process groups only, without a cgroup: {error}"));
+            None
+        }
+    }
+}
+
+/// Waits for a task; without one it never returns.
+async fn join(task: &mut Option<JoinHandle<()>>) -> io::Result<()> {
+    match task {
+        Some(task) => task.await.map_err(io::Error::other),
+        None => std::future::pending().await,
+    }
+}

@@ -1,0 +1,155 @@
+//! The remains of earlier lives of a node: hosts, guards and applications that a service finds on its machine before it
+//! joins (leases 10).
+
+use crate::network::addresses::gate_name;
+use crate::process::cgroup::{Cgroup, JOURNAL};
+use crate::process::procfs;
+use crate::process::sweep::EnvMarker;
+use crate::services::held_service::HeldService;
+use crate::subcommands;
+use ip_address::journal;
+use rustix::process::{getpid, getppid};
+use std::collections::BTreeSet;
+use std::fmt;
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+/// Guards and subreapers that see their host die end the rest themselves, knowing more than can be found here; they get so long.
+const GUARD_GRACE_PERIOD: Duration = Duration::from_secs(1);
+const CLEANUP_TIMEOUT: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+
+#[derive(Debug)]
+pub enum CleanupError {
+    /// These processes do not end.
+    StillRunning(Vec<i32>),
+    Io(io::Error),
+}
+
+impl fmt::Display for CleanupError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            CleanupError::StillRunning(pids) => {
+                let pids: Vec<String> = pids.iter().map(ToString::to_string).collect();
+                write!(f, "processes of an earlier life do not end: {}", pids.join(", "))
+            }
+            CleanupError::Io(error) => write!(f, "the remains of an earlier life cannot be looked for: {error}"),
+        }
+    }
+}
+
+impl std::error::Error for CleanupError {}
+
+impl From<io::Error> for CleanupError {
+    fn from(error: io::Error) -> CleanupError {
+        CleanupError::Io(error)
+    }
+}
+
+/// Kills every process of an earlier life of the node with this directory and waits until none is left, at most ten
+/// seconds. Returns their pids. Blocks.
+///
+/// Found are processes that carry the directory in their environment, and those in the cgroups of the journal. The
+/// caller and the processes above it are never touched.
+pub fn clean_up(state_dir: &Path) -> Result<Vec<i32>, CleanupError> {
+    let state_dir = canonical(&std::path::absolute(state_dir)?)?;
+    let marker = EnvMarker { node_dir: &state_dir, incarnation: None };
+    let journal = state_dir.join(JOURNAL);
+    let cgroups = recorded_cgroups(&journal)?;
+    let services = HeldService::recorded(&state_dir)?;
+    let spared = self_and_ancestors();
+    let mut killed = BTreeSet::new();
+    let started_at = Instant::now();
+    loop {
+        let found: Vec<i32> = marker.find()?.into_iter().filter(|pid| !spared.contains(pid)).collect();
+        // Each of them, also when one was found.
+        let services_left = services.iter().filter(|service| service.kill()).count();
+        if found.is_empty() && services_left == 0 && !cgroups.iter().any(Cgroup::populated) {
+            break;
+        }
+        if started_at.elapsed() > CLEANUP_TIMEOUT {
+            return Err(CleanupError::StillRunning(found));
+        }
+        for cgroup in &cgroups {
+            // The next round tries again.
+            let _ = cgroup.kill();
+        }
+        for pid in found {
+            killed.insert(pid);
+            if started_at.elapsed() > GUARD_GRACE_PERIOD || !is_guard_or_subreaper(pid) {
+                marker.kill(pid);
+            }
+        }
+        sleep(POLL_INTERVAL);
+    }
+    for cgroup in &cgroups {
+        cgroup.remove()?;
+    }
+    remove_addresses(&state_dir)?;
+    for service in &services {
+        // It is created again when something starts there.
+        let _ = Cgroup::at(service.group.clone()).remove();
+        service.delete_record(&state_dir)?;
+    }
+    match fs::remove_file(journal) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error.into()),
+        _ => Ok(killed.into_iter().collect()),
+    }
+}
+
+/// As the processes know it. The directory may be lost, with or without those above it.
+fn canonical(path: &Path) -> io::Result<PathBuf> {
+    match (fs::canonicalize(path), path.parent(), path.file_name()) {
+        (Err(error), Some(parent), Some(name)) if error.kind() == io::ErrorKind::NotFound => {
+            Ok(canonical(parent)?.join(name))
+        }
+        (found, ..) => found,
+    }
+}
+
+/// Addresses that were put on by an earlier life, and then their gates, which shut by themselves long ago.
+fn remove_addresses(state_dir: &Path) -> io::Result<()> {
+    if journal::is_empty(state_dir) {
+        return Ok(());
+    }
+    journal::remove_recorded(state_dir)?;
+    gate::remove_leftovers(&gate_name(state_dir))?;
+    journal::clear(state_dir)
+}
+
+fn recorded_cgroups(journal: &Path) -> io::Result<Vec<Cgroup>> {
+    match fs::read_to_string(journal) {
+        Ok(text) => Ok(text.lines().filter_map(recorded_cgroup).collect()),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
+        Err(error) => Err(error),
+    }
+}
+
+/// A line that a crash cut short names nothing of ours.
+fn recorded_cgroup(line: &str) -> Option<Cgroup> {
+    let path = PathBuf::from(line);
+    let digits = path.file_name()?.to_str()?.strip_prefix("quorate-")?;
+    let is_complete = digits.len() == 16 && digits.bytes().all(|byte| byte.is_ascii_hexdigit());
+    is_complete.then(|| Cgroup::at(path))
+}
+
+fn is_guard_or_subreaper(pid: i32) -> bool {
+    let names = [subcommands::GUARD, subcommands::SUBREAPER].map(str::as_bytes);
+    procfs::arguments(pid).get(1).is_some_and(|argument| names.contains(&&argument[..]))
+}
+
+/// This process and those above it.
+fn self_and_ancestors() -> BTreeSet<i32> {
+    let mut pids = BTreeSet::from([getpid().as_raw_pid()]);
+    let mut next = getppid().map(|pid| pid.as_raw_pid());
+    while let Some(pid) = next {
+        if !pids.insert(pid) {
+            break;
+        }
+        next = procfs::stat(pid).map(|process| process.parent).filter(|parent| *parent > 0);
+    }
+    pids
+}

@@ -1,0 +1,69 @@
+//! How a process that the host has started comes to it: by a socket in the node's directory, which is there until it has come.
+
+use rustix::process::geteuid;
+use std::fs::{self, File};
+use std::io;
+use std::os::fd::AsRawFd;
+use std::path::{Path, PathBuf};
+use tokio::net::{UnixListener, UnixStream};
+
+pub(crate) struct LibraryListener {
+    listener: UnixListener,
+    path: PathBuf,
+}
+
+impl LibraryListener {
+    pub(crate) fn bind(directory: &Path, name: &str) -> io::Result<LibraryListener> {
+        let path = directory.join(name);
+        // An earlier host may have left one.
+        match fs::remove_file(&path) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+            _ => {}
+        }
+        // The whole path may be longer than that of a socket can be (`unix(7)`).
+        let directory = File::open(directory)?;
+        let listener = UnixListener::bind(format!("/proc/self/fd/{}/{name}", directory.as_raw_fd()))?;
+        Ok(LibraryListener { listener, path })
+    }
+
+    /// The first that comes and is of this user.
+    pub(crate) async fn accept(&self) -> io::Result<UnixStream> {
+        loop {
+            let (socket, _) = self.listener.accept().await?;
+            if socket.peer_cred()?.uid() == geteuid().as_raw() {
+                return Ok(socket);
+            }
+        }
+    }
+}
+
+impl Drop for LibraryListener {
+    fn drop(&mut self) {
+        let _ = fs::remove_file(&self.path);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(flavor = "current_thread")]
+    async fn listener_supports_long_paths_and_removes_its_socket() {
+        let folder = tempfile::tempdir().unwrap();
+        let long = folder.path().join("x".repeat(200));
+        fs::create_dir(&long).unwrap();
+        for _ in 0..2 {
+            let listener = LibraryListener::bind(&long, "door").unwrap();
+            let directory = File::open(&long).unwrap();
+            let (accepted, _client) = tokio::join!(
+                listener.accept(),
+                UnixStream::connect(format!("/proc/self/fd/{}/door", directory.as_raw_fd()))
+            );
+            assert!(accepted.is_ok());
+            // As an earlier host leaves it that was killed.
+            std::mem::forget(listener);
+        }
+        drop(LibraryListener::bind(&long, "door").unwrap());
+        assert!(!long.join("door").exists());
+    }
+}

@@ -1,0 +1,97 @@
+//! When health checks are made, and when their results are read. Waking up for a check costs more than the check: so the host starts all that are due at
+//! about the same time together, and reads all their results together.
+
+use crate::lease::clock::boot_now;
+use model::BootTime;
+use std::rc::Rc;
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// A check comes early by at most this part of its interval, and by at most this time.
+const EARLY_DIVISOR: u32 = 5;
+const EARLY_MAX: Duration = Duration::from_secs(1);
+/// Its result waits for at most this part of its interval or its limit, and for at most this time.
+const READ_DELAY_DIVISOR: u32 = 20;
+const READ_DELAY_MAX: Duration = Duration::from_millis(250);
+/// What the smallest check takes.
+const READ_DELAY_PER_CHECK: Duration = Duration::from_millis(2);
+
+/// When the next check is due, no later than `interval` from now. `None` without an interval.
+pub(crate) fn next_check(interval: Option<Duration>) -> Option<Instant> {
+    let now = boot_now();
+    interval.map(|interval| Instant::now() + aligned_delay(now, interval))
+}
+
+/// It ends at a whole number of steps of the clock.
+fn aligned_delay(now: BootTime, interval: Duration) -> Duration {
+    let step = (interval / EARLY_DIVISOR).clamp(Duration::from_nanos(1), EARLY_MAX);
+    let early = (Duration::from_nanos(now.0) + interval).as_nanos() % step.as_nanos();
+    interval - Duration::from_nanos(early as u64)
+}
+
+/// How long nobody listens to a check.
+#[derive(Clone, Copy)]
+pub(crate) struct ReadDelay {
+    due: Instant,
+    max_delay: Duration,
+}
+
+impl ReadDelay {
+    pub(crate) fn since(due: Instant) -> ReadDelay {
+        ReadDelay { due, max_delay: READ_DELAY_MAX }
+    }
+
+    /// It is not to miss a limit, or its next turn, because nobody listens.
+    pub(crate) fn capped_by(self, limit: Option<Duration>) -> ReadDelay {
+        ReadDelay {
+            max_delay: limit.map_or(self.max_delay, |limit| self.max_delay.min(limit / READ_DELAY_DIVISOR)),
+            ..self
+        }
+    }
+
+    /// Until so many checks that were started together can be over. A few are heard nearly at once.
+    pub(crate) fn until(self, checks: usize) -> Instant {
+        self.due + READ_DELAY_PER_CHECK.saturating_mul(checks.try_into().unwrap_or(u32::MAX)).min(self.max_delay)
+    }
+}
+
+/// Counts what is under way, however that ends.
+#[derive(Default)]
+pub(crate) struct InFlightCounter(Rc<()>);
+
+impl InFlightCounter {
+    /// Until the answer is dropped.
+    pub(crate) fn track(&self) -> impl Drop {
+        Rc::clone(&self.0)
+    }
+
+    pub(crate) fn count(&self) -> usize {
+        Rc::strong_count(&self.0) - 1
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn checks_are_batched_and_never_late() {
+        let due = |now_ms: u64, interval_ms| {
+            now_ms + aligned_delay(BootTime(0).plus_ms(now_ms), Duration::from_millis(interval_ms)).as_millis() as u64
+        };
+        assert_eq!([1_000, 1_003, 1_999, 2_000].map(|now| due(now, 5_000)), [6_000, 6_000, 6_000, 7_000]);
+        assert_eq!(due(1_099, 60_000), 61_000);
+        assert_eq!(due(1_009, 100), 1_100);
+        assert_eq!(due(7, 0), 7);
+    }
+
+    #[test]
+    fn read_delay_grows_with_the_batch_and_is_capped() {
+        let due = Instant::now();
+        let waits = |checks, limit_ms: Option<u64>| {
+            (ReadDelay::since(due).capped_by(limit_ms.map(Duration::from_millis)).until(checks) - due).as_millis()
+        };
+        assert_eq!([1, 100, 100_000].map(|checks| waits(checks, None)), [2, 200, 250]);
+        assert_eq!([20, 1_000, 60_000].map(|limit_ms| waits(1_000, Some(limit_ms))), [1, 50, 250]);
+    }
+}

@@ -1,0 +1,49 @@
+//! What an attempt works with.
+
+use crate::monitor::reporter::AttemptReporter;
+use crate::network::addresses::{AttemptAddresses, HostAddresses};
+use crate::network::probes::NetworkProbes;
+use crate::process::attempt::{AttemptProcesses, Spawner};
+use crate::services::{AttemptServices, HostServices};
+use crate::storage::disks::AttemptDisks;
+use resource_types::{Capabilities, Context, Start};
+use std::cell::Cell;
+use std::rc::Rc;
+
+pub(crate) struct AttemptContext {
+    pub(crate) context: Context,
+    pub(crate) processes: Rc<AttemptProcesses>,
+    pub(crate) addresses: Rc<AttemptAddresses>,
+    pub(crate) services: Rc<AttemptServices>,
+}
+
+/// The parts of a host of which every attempt gets a share.
+#[derive(Clone)]
+pub(crate) struct ContextFactory {
+    pub(crate) spawner: Rc<Spawner>,
+    pub(crate) addresses: Rc<HostAddresses>,
+    pub(crate) services: Rc<HostServices>,
+}
+
+impl ContextFactory {
+    pub(crate) fn build(
+        &self,
+        start: Start,
+        processes: Rc<AttemptProcesses>,
+        reporter: &Rc<AttemptReporter>,
+        all_nodes_are_members: Rc<Cell<bool>>,
+    ) -> AttemptContext {
+        let addresses = Rc::new(AttemptAddresses::new(Rc::clone(&self.addresses), start.resource));
+        let services = Rc::new(AttemptServices::new(Rc::clone(&self.services)));
+        let capabilities = Capabilities {
+            processes: Rc::clone(&processes) as _,
+            addresses: Rc::clone(&addresses) as _,
+            services: Rc::clone(&services) as _,
+            probes: Rc::new(NetworkProbes),
+            disks: Rc::new(AttemptDisks::new(Rc::clone(&self.spawner.lease), all_nodes_are_members)),
+            names: Rc::clone(&self.addresses.names) as _,
+        };
+        let context = Context::new(start, Rc::clone(&self.spawner.node), capabilities, Rc::clone(reporter) as _);
+        AttemptContext { context, processes, addresses, services }
+    }
+}

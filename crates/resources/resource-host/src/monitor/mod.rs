@@ -1,0 +1,580 @@
+//! One attempt of one resource, from `open` to `close`: calls the type's entry points one at a time, within their
+//! timeouts, polls while online, and reports.
+
+pub(crate) mod check_schedule;
+pub(crate) mod context_factory;
+pub(crate) mod controls;
+pub(crate) mod maintenance;
+pub(crate) mod property_updates;
+pub(crate) mod reporter;
+pub(crate) mod slow_wait;
+pub(crate) mod terminations;
+
+use crate::host::migration::IncomingMigration;
+use crate::libraries::{AttemptLibrary, LibraryResource};
+use crate::network::addresses::AttemptAddresses;
+use crate::process::attempt::AttemptProcesses;
+use crate::services::AttemptServices;
+use crate::storage::checkpoints::Checkpoints;
+use crate::storage::volume_flush::flush_shared_volumes;
+use check_schedule::{ReadDelay, next_check};
+use controls::ControlRequest;
+use maintenance::Maintenance;
+use model::Win32Code;
+use property_updates::{Properties, PropertyUpdates};
+use reporter::{AttemptReporter, Status, progress_interval};
+use resource_types::{Call, Context, Failure, Reporter, ResourceType, Stream};
+use slow_wait::log_if_slow;
+use std::cell::Cell;
+use std::pin::pin;
+use std::rc::Rc;
+use std::time::Duration;
+use terminations::{RETRY_DELAY_MAX, RETRY_DELAY_MIN, Terminations};
+use tokio::sync::{Notify, mpsc};
+use tokio::time::{Instant, sleep_until, timeout};
+
+/// A failure whose remains are gone within this time is told in one report instead of two.
+const ONE_REPORT_GRACE: Duration = Duration::from_millis(50);
+/// Enough for a report to reach the cluster.
+const REPORT_MARGIN: Duration = Duration::from_secs(1);
+/// A process that is still there so long after SIGKILL is told of.
+const UNKILLABLE_WARNING_DELAY: Duration = Duration::from_secs(5);
+
+/// What the cluster wants of a running attempt.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum StopCommand {
+    Stop,
+    Terminate,
+}
+
+/// Tells that an attempt is over: its last report is made and nothing of it is left.
+#[derive(Default)]
+pub(crate) struct Completion {
+    done: Cell<bool>,
+    changed: Notify,
+}
+
+impl Completion {
+    pub(crate) fn is_done(&self) -> bool {
+        self.done.get()
+    }
+
+    pub(crate) fn set(&self) {
+        self.done.set(true);
+        self.changed.notify_waiters();
+    }
+
+    pub(crate) async fn wait(&self) {
+        while !self.is_done() {
+            self.changed.notified().await;
+        }
+    }
+}
+
+pub(crate) struct Monitor {
+    pub(crate) context: Context,
+    pub(crate) processes: Rc<AttemptProcesses>,
+    pub(crate) addresses: Rc<AttemptAddresses>,
+    pub(crate) services: Rc<AttemptServices>,
+    pub(crate) library: Rc<AttemptLibrary>,
+    pub(crate) reporter: Rc<AttemptReporter>,
+    pub(crate) commands: mpsc::UnboundedReceiver<StopCommand>,
+    pub(crate) maintenance: Rc<Maintenance>,
+    pub(crate) property_updates: Rc<PropertyUpdates>,
+    pub(crate) control_requests: mpsc::UnboundedReceiver<ControlRequest>,
+    /// Files that move with the resource.
+    pub(crate) checkpoints: Rc<Checkpoints>,
+    pub(crate) terminations: Rc<Terminations>,
+    /// Counts the starts of this host.
+    pub(crate) start_sequence: u64,
+    pub(crate) completion: Rc<Completion>,
+    /// What another node may have handed over.
+    pub(crate) migration: Option<IncomingMigration>,
+}
+
+/// How an attempt ends.
+enum Outcome {
+    /// The type took it offline.
+    Offline,
+    /// It was to stop before it was online.
+    Cancelled,
+    Terminated,
+    Failed(Failure),
+    /// A health check failed, and others may stand on what is left.
+    Unhealthy(Failure),
+}
+
+/// Why a call has no good result.
+enum CallError {
+    Command(StopCommand),
+    Failed(Failure),
+    /// It took too long; it is not running any more.
+    TimedOut(Failure),
+    /// A health check that counts had no good result.
+    Unhealthy(Failure),
+}
+
+impl CallError {
+    fn into_start_outcome(self) -> Outcome {
+        match self {
+            CallError::Command(StopCommand::Stop) => Outcome::Cancelled,
+            other => other.into_outcome(),
+        }
+    }
+
+    fn into_outcome(self) -> Outcome {
+        match self {
+            CallError::Command(_) => Outcome::Terminated,
+            CallError::Failed(failure) | CallError::TimedOut(failure) => Outcome::Failed(failure),
+            CallError::Unhealthy(failure) => Outcome::Unhealthy(failure),
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum EntryPoint<'a> {
+    Open,
+    Online,
+    Offline,
+    LooksAlive,
+    IsAlive,
+    Change,
+    Control(u32, &'a [u8]),
+}
+
+impl<'a> EntryPoint<'a> {
+    fn name(self) -> &'static str {
+        match self {
+            EntryPoint::Open => "open",
+            EntryPoint::Online => "online",
+            EntryPoint::Offline => "offline",
+            EntryPoint::LooksAlive => "looks-alive",
+            EntryPoint::IsAlive => "is-alive",
+            EntryPoint::Change => "change",
+            EntryPoint::Control(..) => "control",
+        }
+    }
+
+    /// Has to show progress, and is allowed as long as it does.
+    fn is_pending(self) -> bool {
+        matches!(self, EntryPoint::Online | EntryPoint::Offline)
+    }
+
+    fn invoke(self, resource_type: &'a mut dyn ResourceType, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        match self {
+            EntryPoint::Open => resource_type.open(context),
+            EntryPoint::Online => resource_type.online(context),
+            EntryPoint::Offline => resource_type.offline(context),
+            EntryPoint::LooksAlive => resource_type.looks_alive(context),
+            EntryPoint::IsAlive => resource_type.is_alive(context),
+            EntryPoint::Change => resource_type.reconfigure(context),
+            EntryPoint::Control(code, input) => resource_type.control(context, code, input),
+        }
+    }
+}
+
+enum Wakeup {
+    MaintenanceEnded,
+    Command(StopCommand),
+    Failed(Failure),
+    LooksAlive,
+    IsAlive,
+    PropertiesChanged(Properties),
+    Control(ControlRequest),
+}
+
+impl Monitor {
+    pub(crate) async fn run(mut self) {
+        let migrated = match self.migration.take() {
+            Some(migration) => migration.claim(&self.context.start, &self.reporter).await,
+            None => None,
+        };
+        let type_name = &self.context.start.type_name;
+        match resource_types::implementation(type_name) {
+            Some(known) => self.run_type(migrated.unwrap_or_else(known.create).as_mut()).await,
+            None if !self.context.start.implementation.is_empty() => {
+                self.run_type(&mut LibraryResource(Rc::clone(&self.library))).await;
+            }
+            None => {
+                let message = format!("this version has no resource type `{type_name}`");
+                let failure = Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, message);
+                self.reporter.report_failed(&failure, true);
+            }
+        }
+        self.completion.set();
+    }
+
+    async fn run_type(&mut self, resource_type: &mut dyn ResourceType) {
+        let limit = self.context.start.call_timeout();
+        let restored = timeout(limit, self.checkpoints.restore(&self.reporter)).await;
+        if let Err(reason) =
+            restored.unwrap_or_else(|_| Err("the files that move with it cannot be written in time".into()))
+        {
+            let failure = Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, reason);
+            return self.reporter.report_failed(&failure, true);
+        }
+        let (opened, outcome) = match self.call(resource_type, EntryPoint::Open).await {
+            Ok(()) => (true, self.run_online(resource_type).await),
+            Err(error) => (false, error.into_start_outcome()),
+        };
+        if opened && matches!(outcome, Outcome::Cancelled) {
+            resource_type.cancel(&self.context).await;
+        }
+        let resource_type = opened.then_some(resource_type);
+        match outcome {
+            Outcome::Offline => {
+                self.finish(resource_type, false).await;
+                self.reporter.report_offline();
+            }
+            Outcome::Cancelled => {
+                self.finish(resource_type, true).await;
+                self.reporter.report(Status::Offline);
+            }
+            Outcome::Terminated => {
+                self.finish(resource_type, true).await;
+                self.reporter.report(Status::Gone);
+            }
+            Outcome::Failed(failure) => {
+                let mut finishing = pin!(self.finish(resource_type, true));
+                if timeout(ONE_REPORT_GRACE, &mut finishing).await.is_ok() {
+                    self.reporter.report_failed(&failure, true);
+                } else {
+                    self.reporter.report_failed(&failure, false);
+                    finishing.await;
+                    self.reporter.report(Status::Gone);
+                }
+            }
+            Outcome::Unhealthy(failure) => {
+                self.reporter.report_failed(&failure, false);
+                // It comes when every dependent has let go.
+                next_command(&mut self.commands).await;
+                self.finish(resource_type, true).await;
+                self.reporter.report(Status::Gone);
+            }
+        }
+    }
+
+    /// From `online` until it is to end.
+    async fn run_online(&mut self, resource_type: &mut dyn ResourceType) -> Outcome {
+        if self.context.start.may_outlive_host()
+            && let Err(error) = self.terminations.record(self.start_sequence, &self.context.start).await
+        {
+            let message = format!("it cannot be noted that it has to be terminated: {error}");
+            return Outcome::Failed(Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, message));
+        }
+        // Leases 7, C6: what has arrived runs without a new process.
+        if self.context.start.continues
+            && let Err(failure) = self.processes.require_lease()
+        {
+            return Outcome::Failed(failure);
+        }
+        if let Err(interruption) = self.call(resource_type, EntryPoint::Online).await {
+            return interruption.into_start_outcome();
+        }
+        self.reporter.report(Status::Online);
+        let (checkpoints, reporter) = (Rc::clone(&self.checkpoints), Rc::clone(&self.reporter));
+        let interruption = tokio::select! {
+            interruption = self.monitor_online(resource_type) => interruption,
+            never = checkpoints.watch(&reporter) => match never {},
+        };
+        match interruption {
+            CallError::Command(StopCommand::Stop) => match self.call(resource_type, EntryPoint::Offline).await {
+                Ok(()) => Outcome::Offline,
+                Err(interruption) => interruption.into_outcome(),
+            },
+            interruption => interruption.into_outcome(),
+        }
+    }
+
+    async fn monitor_online(&mut self, resource_type: &mut dyn ResourceType) -> CallError {
+        let looks_alive = duration(self.context.start.looks_alive_ms);
+        let is_alive = duration(self.context.start.is_alive_ms);
+        let mut looks_alive_at = next_check(looks_alive);
+        let mut is_alive_at = next_check(is_alive);
+        let mut reported_unhealthy = false;
+        loop {
+            match self.next_wakeup(resource_type, looks_alive_at, is_alive_at).await {
+                Wakeup::Command(command) => return CallError::Command(command),
+                Wakeup::Failed(failure) => return CallError::Failed(failure),
+                Wakeup::PropertiesChanged(properties) => {
+                    if let Err(command) = self.apply_properties(resource_type, properties).await {
+                        return CallError::Command(command);
+                    }
+                }
+                Wakeup::Control(request) => {
+                    if let Err(command) = self.control(resource_type, request).await {
+                        return CallError::Command(command);
+                    }
+                }
+                // An administrator may have left it in any state, and the next check may be a minute away.
+                Wakeup::MaintenanceEnded => is_alive_at = is_alive_at.map(|_| Instant::now()),
+                Wakeup::LooksAlive => match self.check(resource_type, EntryPoint::LooksAlive, looks_alive_at).await {
+                    Ok(()) => {}
+                    Err(CallError::Failed(_)) => is_alive_at = looks_alive_at,
+                    Err(error) => {
+                        if let Some(error) = self.filter_check_failure(error, &mut reported_unhealthy) {
+                            return error;
+                        }
+                    }
+                },
+                Wakeup::IsAlive => {
+                    match self.check(resource_type, EntryPoint::IsAlive, is_alive_at).await {
+                        Ok(()) if std::mem::take(&mut reported_unhealthy) => {
+                            self.reporter.report(Status::Health { good: true });
+                        }
+                        Ok(()) => {}
+                        Err(error) => {
+                            if let Some(error) = self.filter_check_failure(error, &mut reported_unhealthy) {
+                                return error;
+                            }
+                        }
+                    }
+                    is_alive_at = next_check(is_alive);
+                }
+            }
+            looks_alive_at = next_check(looks_alive);
+        }
+    }
+
+    /// The wait for its result counts from the time when it was due: the second opinion on a failed check is read at once.
+    async fn check(
+        &mut self,
+        resource_type: &mut dyn ResourceType,
+        entry: EntryPoint<'_>,
+        due: Option<Instant>,
+    ) -> Result<(), CallError> {
+        let start = &self.context.start;
+        let interval = if entry == EntryPoint::IsAlive { start.is_alive_ms } else { start.looks_alive_ms };
+        let read_delay =
+            |due| ReadDelay::since(due).capped_by(duration(interval)).capped_by(duration(start.deadlock_timeout_ms));
+        self.processes.set_read_delay(due.map(read_delay));
+        let result = self.call(resource_type, entry).await;
+        self.processes.set_read_delay(None);
+        result
+    }
+
+    /// What cannot be taken now is taken at the next start: until then the type works with what it was started with.
+    async fn apply_properties(
+        &mut self,
+        resource_type: &mut dyn ResourceType,
+        properties: Properties,
+    ) -> Result<(), StopCommand> {
+        if properties == self.context.start.properties || !resource_type.can_reconfigure(&self.context, &properties) {
+            return Ok(());
+        }
+        self.context.start.properties = properties;
+        let start = &self.context.start;
+        if self.terminations.is_recorded(start.resource)
+            && let Err(error) = self.terminations.record(self.start_sequence, start).await
+        {
+            self.reporter.log(Stream::Host, &format!("its new properties cannot be noted: {error}"));
+        }
+        match self.call(resource_type, EntryPoint::Change).await {
+            Ok(()) => self.reporter.log(Stream::Host, "it goes on with its new properties"),
+            Err(CallError::Command(command)) => return Err(command),
+            Err(CallError::Failed(failure) | CallError::TimedOut(failure) | CallError::Unhealthy(failure)) => {
+                let message = format!("its new properties take effect when it has been restarted: {}", failure.message);
+                self.reporter.log(Stream::Host, &message);
+            }
+        }
+        Ok(())
+    }
+
+    async fn control(
+        &mut self,
+        resource_type: &mut dyn ResourceType,
+        request: ControlRequest,
+    ) -> Result<(), StopCommand> {
+        let code = match self.call(resource_type, EntryPoint::Control(request.code, &request.input)).await {
+            Ok(()) => Win32Code::ERROR_SUCCESS,
+            Err(CallError::Command(command)) => return Err(command),
+            Err(CallError::Failed(failure) | CallError::TimedOut(failure) | CallError::Unhealthy(failure)) => {
+                let message = format!("it cannot do what it was asked for: {}", failure.message);
+                self.reporter.log(Stream::Host, &message);
+                failure.code
+            }
+        };
+        // The caller may have given up.
+        let _ = request.reply.send(code);
+        Ok(())
+    }
+
+    /// In maintenance mode a health check that failed or hung is told once, and no more before a good one; otherwise it counts.
+    fn filter_check_failure(&self, error: CallError, reported: &mut bool) -> Option<CallError> {
+        match error {
+            CallError::Failed(failure) | CallError::TimedOut(failure) if self.maintenance.is_on() => {
+                if !std::mem::replace(reported, true) {
+                    self.reporter.report_unhealthy(&failure);
+                }
+                None
+            }
+            CallError::Failed(failure) | CallError::TimedOut(failure) => Some(CallError::Unhealthy(failure)),
+            error => Some(error),
+        }
+    }
+
+    async fn next_wakeup(
+        &mut self,
+        resource_type: &mut dyn ResourceType,
+        looks_alive_at: Option<Instant>,
+        is_alive_at: Option<Instant>,
+    ) -> Wakeup {
+        let looks_closer = resource_type.needs_looks_alive();
+        let failure = resource_type.watch_failure(&self.context);
+        // A type that sees its failure itself needs no cheap check, unless that tells more.
+        let looks_alive_at = looks_alive_at.filter(|_| failure.is_none() || looks_closer);
+        let failure = async {
+            match failure {
+                Some(failure) => failure.await,
+                None => std::future::pending().await,
+            }
+        };
+        tokio::select! {
+            biased;
+            command = next_command(&mut self.commands) => Wakeup::Command(command),
+            failure = failure => Wakeup::Failed(failure),
+            properties = self.property_updates.next() => Wakeup::PropertiesChanged(properties),
+            Some(request) = self.control_requests.recv() => Wakeup::Control(request),
+            () = self.maintenance.cleared() => Wakeup::MaintenanceEnded,
+            () = sleep_until_or_never(is_alive_at) => Wakeup::IsAlive,
+            () = sleep_until_or_never(looks_alive_at) => Wakeup::LooksAlive,
+        }
+    }
+
+    /// One entry point, unless an order or a timeout cuts it off: then it is dropped.
+    async fn call(&mut self, resource_type: &mut dyn ResourceType, entry: EntryPoint<'_>) -> Result<(), CallError> {
+        let start = &self.context.start;
+        let progress_timeout = if entry.is_pending() { duration(start.pending_timeout_ms) } else { None };
+        let deadlock_deadline = deadline(duration(start.deadlock_timeout_ms));
+        let interval = progress_interval(progress_timeout);
+        let mut progress_deadline = deadline(progress_timeout);
+        // The cluster counts PendingTimeout too, from before `open`, and knows no reason. So a call that has one gives up a little earlier.
+        let is_counted = entry.is_pending() || entry == EntryPoint::Open;
+        let early_timeout =
+            duration(start.pending_timeout_ms).filter(|_| is_counted).map(|all| all - REPORT_MARGIN.min(all / 5));
+        let mut early_deadline = deadline(early_timeout);
+        let mut reported_at: Option<Instant> = None;
+        // A progress report that waits for its time.
+        let mut report_due: Option<(Instant, u32)> = None;
+        let mut call = entry.invoke(resource_type, &self.context);
+        loop {
+            tokio::select! {
+                biased;
+                result = &mut call => return result.map_err(CallError::Failed),
+                command = next_command(&mut self.commands) => {
+                    // A stop of what is going offline changes nothing.
+                    if entry != EntryPoint::Offline || command != StopCommand::Stop {
+                        return Err(CallError::Command(command));
+                    }
+                }
+                checkpoint = self.reporter.progressed(), if entry.is_pending() => {
+                    let now = Instant::now();
+                    (progress_deadline, early_deadline) = (deadline(progress_timeout), deadline(early_timeout));
+                    report_due = Some((reported_at.map_or(now, |last| last + interval), checkpoint));
+                }
+                () = sleep_until_or_never(report_due.map(|(due, _)| due)) => {
+                    if let Some((_, checkpoint)) = report_due.take() {
+                        self.reporter.report(Status::Progress { checkpoint });
+                        reported_at = Some(Instant::now());
+                    }
+                }
+                () = sleep_until_or_never(early_deadline) => {
+                    early_deadline = None;
+                    if self.context.wait_reason().is_some() {
+                        progress_deadline = Some(Instant::now());
+                    }
+                }
+                () = sleep_until_or_never(progress_deadline) => return Err(timed_out(pending_timeout_failure(entry, start.pending_timeout_ms), &self.context)),
+                () = sleep_until_or_never(deadlock_deadline) => return Err(timed_out(deadlock_timeout_failure(entry, start.deadlock_timeout_ms), &self.context)),
+            }
+        }
+    }
+
+    /// Ends everything of the attempt, and closes what was opened.
+    async fn finish(&self, resource_type: Option<&mut (dyn ResourceType + '_)>, terminate: bool) {
+        let limit = self.context.start.call_timeout();
+        let Some(resource_type) = resource_type else { return self.clean_up().await };
+        if terminate {
+            self.terminate(resource_type).await;
+        }
+        self.clean_up().await;
+        flush_shared_volumes(&self.context).await;
+        self.checkpoints.save_final(&self.reporter).await;
+        self.terminations.delete_record(self.context.start.resource);
+        if timeout(limit, resource_type.close(&self.context)).await.is_err() {
+            self.reporter.log(Stream::Host, "`close` did not return in time and was cut off");
+        }
+        self.clean_up().await;
+    }
+
+    /// Until it succeeds, if only that ends what may run elsewhere.
+    async fn terminate(&self, resource_type: &mut dyn ResourceType) {
+        let start = &self.context.start;
+        let mut delay = RETRY_DELAY_MIN;
+        loop {
+            let failure = match timeout(start.call_timeout(), resource_type.terminate(&self.context)).await {
+                Ok(Ok(())) => return,
+                Ok(Err(failure)) => failure.message,
+                Err(_) => "it did not return in time and was cut off".into(),
+            };
+            if !self.terminations.is_recorded(start.resource) {
+                return self.reporter.log(Stream::Host, &format!("`terminate` failed: {failure}"));
+            }
+            let seconds = delay.as_secs();
+            let text = format!(
+                "`terminate` failed, so something of the resource may still run and no other node starts it; it is called again in \
+                 {seconds} s: {failure}"
+            );
+            self.reporter.log(Stream::Host, &text);
+            self.clean_up().await;
+            tokio::time::sleep(delay).await;
+            delay = (delay * 2).min(RETRY_DELAY_MAX);
+        }
+    }
+
+    async fn clean_up(&self) {
+        self.library.cleanup(self.context.start.call_timeout()).await;
+        self.addresses.remove_all().await;
+        self.services.stop_all().await;
+        let reason = "a process of it cannot be killed, as when a disk or a mount hangs; no node starts the resource until it has ended";
+        log_if_slow(&self.context, UNKILLABLE_WARNING_DELAY, reason, self.processes.kill_all()).await;
+    }
+}
+
+/// With what the call was waiting for.
+fn timed_out(mut failure: Failure, context: &Context) -> CallError {
+    if let Some(reason) = context.wait_reason() {
+        failure.message.extend([": ", &reason]);
+    }
+    CallError::TimedOut(failure)
+}
+
+fn pending_timeout_failure(entry: EntryPoint, pending_timeout_ms: u32) -> Failure {
+    let message = format!("`{}` showed no progress for {pending_timeout_ms} ms (PendingTimeout)", entry.name());
+    Failure::new(Win32Code::ERROR_TIMEOUT, message)
+}
+
+fn deadlock_timeout_failure(entry: EntryPoint, deadlock_timeout_ms: u32) -> Failure {
+    let message = format!("`{}` did not return within {deadlock_timeout_ms} ms (DeadlockTimeout)", entry.name());
+    Failure::new(Win32Code::ERROR_RESOURCE_CALL_TIMED_OUT, message)
+}
+
+/// Without a host there is nothing to keep it for.
+async fn next_command(commands: &mut mpsc::UnboundedReceiver<StopCommand>) -> StopCommand {
+    commands.recv().await.unwrap_or(StopCommand::Terminate)
+}
+
+fn duration(ms: u32) -> Option<Duration> {
+    model::limit::from_number(ms).map(|ms| Duration::from_millis(ms.into()))
+}
+
+fn deadline(after: Option<Duration>) -> Option<Instant> {
+    after.map(|after| Instant::now() + after)
+}
+
+async fn sleep_until_or_never(instant: Option<Instant>) {
+    match instant {
+        Some(instant) => sleep_until(instant).await,
+        None => std::future::pending().await,
+    }
+}

@@ -1,0 +1,204 @@
+//! What only a resource's own `terminate` ends. A Generic Script may have others run its service, as `systemctl start`, `docker start` and
+//! `mount` do: that goes on when every process of the host is killed.
+//!
+//! Each such resource is noted on disk before its `online` is called, with all that a call of `terminate` needs, and until nothing of it
+//! is left. When the host lets go it calls `terminate` for what is noted (leases 8); when it could not, the next host does, before its
+//! node joins (leases 10).
+
+use crate::monitor::context_factory::ContextFactory;
+use crate::monitor::reporter::AttemptReporter;
+use crate::outbox::Outbox;
+use crate::process::attempt::{AttemptProcesses, SpawnPolicy};
+use crate::process::children::Owner;
+use host_proto::{start_from_wire, start_to_wire};
+use model::{GroupId, ResourceId};
+use prost::Message;
+use resource_types::Start;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use std::time::Duration;
+use tokio::task::JoinSet;
+
+/// In the node's directory: a file for each resource, named after its id.
+const DIRECTORY: &str = "resource-host.terminate";
+/// Between two calls of a `terminate` that fails.
+pub(crate) const RETRY_DELAY_MIN: Duration = Duration::from_secs(1);
+pub(crate) const RETRY_DELAY_MAX: Duration = Duration::from_secs(30);
+
+/// A resource of which something may run elsewhere.
+#[derive(Clone)]
+struct TerminationRecord {
+    /// Counts the starts: what was started last is ended first.
+    start_sequence: u64,
+    start: Start,
+}
+
+pub(crate) struct Terminations {
+    directory: PathBuf,
+    records: RefCell<BTreeMap<ResourceId, TerminationRecord>>,
+    context_factory: ContextFactory,
+    outbox: Rc<Outbox>,
+}
+
+impl Terminations {
+    /// With what an earlier host has left.
+    pub(crate) fn load(context_factory: ContextFactory, outbox: Rc<Outbox>) -> io::Result<Terminations> {
+        let directory = context_factory.spawner.node.state_dir.join(DIRECTORY);
+        let records = RefCell::new(read_records(&directory)?);
+        Ok(Terminations { directory, records, context_factory, outbox })
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.records.borrow().is_empty()
+    }
+
+    pub(crate) fn is_recorded(&self, resource: ResourceId) -> bool {
+        self.records.borrow().contains_key(&resource)
+    }
+
+    /// The note is on the disk when this returns.
+    pub(crate) async fn record(&self, start_sequence: u64, start: &Start) -> io::Result<()> {
+        let path = self.path(start.resource);
+        let mut bytes = start_sequence.to_be_bytes().to_vec();
+        bytes.extend(start_to_wire(start).encode_to_vec());
+        // A disk that hangs must not keep the host from its work.
+        tokio::task::spawn_blocking(move || write_durably(&path, &bytes)).await.map_err(io::Error::other)??;
+        self.records.borrow_mut().insert(start.resource, TerminationRecord { start_sequence, start: start.clone() });
+        Ok(())
+    }
+
+    pub(crate) fn change_group(&self, resource: ResourceId, group: GroupId) {
+        if let Some(record) = self.records.borrow_mut().get_mut(&resource) {
+            record.start.group = group;
+        }
+    }
+
+    /// Nothing is left of the resource.
+    pub(crate) fn delete_record(&self, resource: ResourceId) {
+        if self.records.borrow_mut().remove(&resource).is_some() {
+            // One that stays leads to a `terminate` too many.
+            let _ = fs::remove_file(self.path(resource));
+        }
+    }
+
+    fn path(&self, resource: ResourceId) -> PathBuf {
+        self.directory.join(resource.to_string())
+    }
+
+    /// Ends what an earlier host has left, however long it takes.
+    pub(crate) async fn terminate_leftovers(self: Rc<Self>) {
+        // Other nodes may be waiting only as long as the earlier host had. What needs longer gets that afterwards.
+        let (mut limit, mut delay): (fn(&Start) -> Duration, _) = (Start::release_timeout, RETRY_DELAY_MIN);
+        while !self.terminate_recorded(limit, |_| false).await.is_empty() {
+            limit = Start::call_timeout;
+            tokio::time::sleep(delay).await;
+            delay = (delay * 2).min(RETRY_DELAY_MAX);
+        }
+    }
+
+    /// Calls `terminate` once for all that is noted: for the groups at the same time, within a group in the opposite order of starting.
+    /// Gives back the groups of which something may be left that is not `harmless`.
+    pub(crate) async fn terminate_recorded(
+        self: &Rc<Self>,
+        limit: fn(&Start) -> Duration,
+        harmless: fn(&Start) -> bool,
+    ) -> BTreeSet<GroupId> {
+        let mut groups: BTreeMap<GroupId, Vec<TerminationRecord>> = BTreeMap::new();
+        for record in self.records.borrow().values() {
+            groups.entry(record.start.group).or_default().push(record.clone());
+        }
+        let mut calls = JoinSet::new();
+        for (group, mut records) in groups {
+            records.sort_by_key(|record| std::cmp::Reverse(record.start_sequence));
+            let terminations = Rc::clone(self);
+            calls.spawn_local(async move {
+                for TerminationRecord { start, .. } in records {
+                    let (limit, is_harmless) = (limit(&start), harmless(&start));
+                    // What it stands on has to stay.
+                    if !terminations.terminate(start, limit).await && !is_harmless {
+                        return Some(group);
+                    }
+                }
+                None
+            });
+        }
+        calls.join_all().await.into_iter().flatten().collect()
+    }
+
+    /// Whether nothing is left of it.
+    async fn terminate(&self, mut start: Start, limit: Duration) -> bool {
+        // An OCF agent is told this time, and plans by it when it stops asking and kills.
+        if let Ok(ms) = u32::try_from(limit.as_millis()) {
+            start.deadlock_timeout_ms = ms;
+        }
+        let (resource, name) = (start.resource, start.resource_name.clone());
+        let Some(mut resource_type) = resource_types::implementation(&start.type_name).map(|known| (known.create)())
+        else {
+            self.outbox
+                .log_host(&format!("resource `{name}` cannot be terminated: there is no type `{}`", start.type_name));
+            return false;
+        };
+        let owner = Owner { resource, attempt: start.attempt };
+        let processes =
+            Rc::new(AttemptProcesses::new(Rc::clone(&self.context_factory.spawner), owner, SpawnPolicy::Always));
+        let reporter = Rc::new(AttemptReporter::new(Rc::clone(&self.outbox), &start));
+        let context = self.context_factory.build(start, Rc::clone(&processes), &reporter, Rc::default()).context;
+        let outcome = tokio::time::timeout(limit, resource_type.terminate(&context)).await;
+        processes.kill_all().await;
+        let reason = match outcome {
+            Ok(Ok(())) => {
+                self.delete_record(resource);
+                return true;
+            }
+            Ok(Err(failure)) => failure.message,
+            Err(_) => format!("it did not return within {} ms", limit.as_millis()),
+        };
+        self.outbox
+            .log_host(&format!("`terminate` of resource `{name}` failed, so something of it may still run: {reason}"));
+        false
+    }
+}
+
+/// A crash leaves the whole file or none.
+fn write_durably(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let directory = path.parent().expect("a note lies in its directory");
+    fs::create_dir_all(directory)?;
+    let new = path.with_extension("new");
+    let mut file = File::create(&new)?;
+    file.write_all(bytes)?;
+    file.sync_all()?;
+    fs::rename(&new, path)?;
+    File::open(directory)?.sync_all()?;
+    // The directory itself may be new.
+    directory.parent().map_or(Ok(()), |parent| File::open(parent)?.sync_all())
+}
+
+fn read_records(directory: &Path) -> io::Result<BTreeMap<ResourceId, TerminationRecord>> {
+    let entries = match fs::read_dir(directory) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(BTreeMap::new()),
+        other => other?,
+    };
+    let mut records = BTreeMap::new();
+    for entry in entries {
+        let path = entry?.path();
+        // One that was never finished stands for an `online` that was never called.
+        if path.extension().is_none() {
+            let record = decode_record(&fs::read(&path)?).ok_or_else(|| {
+                let message = format!("{} cannot be read: it says what has to be terminated first", path.display());
+                io::Error::new(io::ErrorKind::InvalidData, message)
+            })?;
+            records.insert(record.start.resource, record);
+        }
+    }
+    Ok(records)
+}
+
+fn decode_record(bytes: &[u8]) -> Option<TerminationRecord> {
+    let (start_sequence, start) = bytes.split_first_chunk()?;
+    let start = start_from_wire(host_proto::host::Start::decode(start).ok()?).ok()?;
+    Some(TerminationRecord { start_sequence: u64::from_be_bytes(*start_sequence), start })
+}

@@ -1,0 +1,318 @@
+//! Client addresses of attempts: finds the network, asks whether the address is free, has the keeper put it on and announces it.
+
+use crate::async_fd::watch;
+use crate::lease::Lease;
+use crate::lease::keeper::Keeper;
+use crate::network::dhcp_lease;
+use crate::network::dns_names::HostNames;
+use crate::network::served_address::ActiveAddress;
+use crate::process::attempt::no_lease;
+use gate::GateName;
+use ip_address::announce::{self, Announcer};
+use ip_address::kernel::host_prefix;
+use ip_address::probe::Probe;
+use ip_address::watch::{Change, Watch};
+use ip_address::{ClientAddress, Interface, Interfaces, Subnet, journal};
+use model::{ResourceId, Win32Code};
+use resource_types::{
+    AddressLease, AddressSpec, Addresses, Call, DhcpLeaseSpec, Failure, NetworkChoice, ServedAddress,
+};
+use ring::digest::{SHA256, digest};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::net::IpAddr;
+use std::os::fd::AsFd;
+use std::os::unix::ffi::OsStrExt;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use std::time::Duration;
+use tokio::sync::{broadcast, oneshot};
+use tokio::task::{JoinHandle, spawn_blocking, spawn_local};
+use tokio::time::{Instant, sleep, sleep_until};
+
+/// Changes of interfaces that are kept for one address; one that is further behind reads the interfaces again.
+const CHANGE_BUFFER_LEN: usize = 256;
+const REMOVE_RETRY_INTERVAL: Duration = Duration::from_millis(50);
+
+/// The name of a node's gates, by which a later life finds them: from the node's directory, so that nodes which share a machine do
+/// not share gates.
+pub(crate) fn gate_name(state_dir: &Path) -> GateName {
+    let hash = digest(&SHA256, state_dir.as_os_str().as_bytes());
+    let digits: String = hash.as_ref()[..GateName::LENGTH / 2].iter().map(|byte| format!("{byte:02x}")).collect();
+    GateName::new(&digits).expect("six bytes are twelve digits")
+}
+
+/// All addresses of this host.
+pub(crate) struct HostAddresses {
+    keeper: Keeper,
+    lease: Rc<Lease>,
+    /// Is told which addresses are served.
+    pub(crate) names: Rc<HostNames>,
+    state_dir: PathBuf,
+    /// Being put on, or on.
+    held: RefCell<BTreeSet<IpAddr>>,
+    /// By the interface's index. Kept: the kernel takes its time to close such a socket.
+    announcers: RefCell<BTreeMap<u32, Rc<RefCell<Announcer>>>>,
+    /// When no DHCP server answered last, by the interface's index.
+    pub(crate) dhcp_timeouts: RefCell<BTreeMap<u32, Instant>>,
+    /// Opened with the first address.
+    changes: RefCell<Option<broadcast::Sender<Change>>>,
+}
+
+impl HostAddresses {
+    pub(crate) fn new(keeper: Keeper, lease: Rc<Lease>, names: Rc<HostNames>, state_dir: &Path) -> HostAddresses {
+        HostAddresses {
+            keeper,
+            lease,
+            names,
+            state_dir: state_dir.to_owned(),
+            held: RefCell::default(),
+            announcers: RefCell::default(),
+            dhcp_timeouts: RefCell::default(),
+            changes: RefCell::default(),
+        }
+    }
+
+    /// Shuts all gates, and ends when no address is on any more.
+    pub(crate) async fn remove_all(&self) {
+        while self.keeper.tear_down().await.is_err() {
+            sleep(REMOVE_RETRY_INTERVAL).await;
+        }
+    }
+
+    pub(crate) fn keeper(&self) -> &Keeper {
+        &self.keeper
+    }
+
+    /// Client addresses, which come and go.
+    pub(crate) fn held(&self) -> Vec<IpAddr> {
+        self.held.borrow().iter().copied().collect()
+    }
+
+    /// Says that the address is here, now and again.
+    pub(crate) fn announce(&self, interface: &Interface, ip: IpAddr) -> io::Result<JoinHandle<()>> {
+        let known = self.announcers.borrow().get(&interface.index).cloned();
+        let announcer = match known {
+            Some(announcer) => announcer,
+            None => Rc::new(RefCell::new(Announcer::open(interface)?)),
+        };
+        self.announcers.borrow_mut().insert(interface.index, Rc::clone(&announcer));
+        // A neighbour that misses one of them hears the next.
+        let _ = announcer.borrow_mut().announce(ip);
+        Ok(spawn_local(async move {
+            let started_at = Instant::now();
+            for after in announce::REPEAT_SCHEDULE {
+                sleep_until(started_at + after).await;
+                let _ = announcer.borrow_mut().announce(ip);
+            }
+        }))
+    }
+
+    fn changes(&self) -> io::Result<broadcast::Receiver<Change>> {
+        if let Some(changes) = self.changes.borrow().as_ref() {
+            return Ok(changes.subscribe());
+        }
+        let (sender, receiver) = broadcast::channel(CHANGE_BUFFER_LEN);
+        let source = Watch::open()?;
+        let readable = watch(source.as_fd().try_clone_to_owned()?)?;
+        *self.changes.borrow_mut() = Some(sender.clone());
+        spawn_local(async move {
+            while let Ok(mut ready) = readable.readable().await {
+                let changes = source.read().unwrap_or_else(|_| vec![Change::Overflow]);
+                ready.clear_ready();
+                for change in changes {
+                    // Without a receiver there is no address.
+                    let _ = sender.send(change);
+                }
+            }
+        });
+        Ok(receiver)
+    }
+}
+
+/// The addresses of one attempt.
+pub(crate) struct AttemptAddresses {
+    host: Rc<HostAddresses>,
+    resource: ResourceId,
+    /// Those it has begun to put on, each with its place once that is known: from then on it may be there.
+    claimed: RefCell<BTreeMap<IpAddr, Option<ClientAddress>>>,
+}
+
+impl AttemptAddresses {
+    pub(crate) fn new(host: Rc<HostAddresses>, resource: ResourceId) -> AttemptAddresses {
+        AttemptAddresses { host, resource, claimed: RefCell::default() }
+    }
+
+    /// Takes off every address of the attempt, and ends when none is left.
+    pub(crate) async fn remove_all(&self) {
+        // A call that was cut off has left them here as well.
+        let claimed = self.claimed.borrow().clone();
+        for (ip, address) in claimed {
+            if let Some(address) = address {
+                while self.host.keeper.remove_address(address).await.is_err() {
+                    sleep(REMOVE_RETRY_INTERVAL).await;
+                }
+            }
+            self.claimed.borrow_mut().remove(&ip);
+            self.host.held.borrow_mut().remove(&ip);
+        }
+    }
+
+    async fn add(&self, request: AddressSpec) -> Result<Box<dyn ServedAddress>, Failure> {
+        let ip = request.address;
+        if !self.host.lease.is_held() {
+            return Err(no_lease());
+        }
+        if !self.host.held.borrow_mut().insert(ip) {
+            return Err(in_use(format!("another resource serves {ip} on this node")));
+        }
+        self.claimed.borrow_mut().insert(ip, None);
+        self.add_unclaimed(request).await
+    }
+
+    /// Nothing else of this host has the address.
+    async fn add_unclaimed(&self, request: AddressSpec) -> Result<Box<dyn ServedAddress>, Failure> {
+        self.host.keeper.load_gates().await.map_err(|error| kernel_failure("the gates cannot be loaded", &error))?;
+        let changes =
+            self.host.changes().map_err(|error| kernel_failure("the interfaces cannot be watched", &error))?;
+        let held = self.host.held();
+        let state_dir = self.host.state_dir.clone();
+        let (interface, address) =
+            with_probe(move |probe_slot| prepare(&request, &held, &state_dir, probe_slot)).await?;
+        self.claimed.borrow_mut().insert(address.ip(), Some(address));
+        let form = self.host.keeper.add_address(address).await.map_err(|error| add_failure(&address, &error))?;
+        let announcing = self.host.announce(&interface, address.ip());
+        let announcing = announcing.map_err(|error| kernel_failure("the address cannot be announced", &error))?;
+        let description = format!("{}/{} on {}, gate: {form}", address.ip(), address.subnet.prefix, interface.name);
+        self.host.names.add_served(address.ip(), self.resource);
+        Ok(Box::new(ActiveAddress::new(Rc::clone(&self.host), address, interface, changes, announcing, description)))
+    }
+}
+
+impl Addresses for AttemptAddresses {
+    fn assign(&self, request: AddressSpec) -> Call<'_, Result<Box<dyn ServedAddress>, Failure>> {
+        Box::pin(self.add(request))
+    }
+
+    fn lease(&self, request: DhcpLeaseSpec) -> Call<'_, Result<Box<dyn AddressLease>, Failure>> {
+        Box::pin(dhcp_lease::obtain(&self.host, request))
+    }
+}
+
+/// Runs work that waits for answers from the network, beside everything else.
+async fn with_probe<T: Send + 'static>(
+    work: impl FnOnce(&mut Option<Probe>) -> Result<T, Failure> + Send + 'static,
+) -> Result<T, Failure> {
+    let (sender, receiver) = oneshot::channel();
+    spawn_blocking(move || {
+        let mut probe_slot = None;
+        // The task that waits may have been dropped.
+        let _ = sender.send(work(&mut probe_slot));
+        // Closing its socket takes the kernel longer than everything else here.
+        drop(probe_slot);
+    });
+    receiver.await.map_err(|error| Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, error.to_string()))?
+}
+
+/// An error if another machine on the network has the address.
+pub(crate) async fn check_not_in_use(interface: Interface, ip: IpAddr) -> Result<(), Failure> {
+    with_probe(move |probe_slot| probe_for_duplicate(&interface, ip, probe_slot)).await
+}
+
+/// Everything that has to be known before the address is put on; waits for answers from the network.
+fn prepare(
+    request: &AddressSpec,
+    held: &[IpAddr],
+    state_dir: &Path,
+    probe_slot: &mut Option<Probe>,
+) -> Result<(Interface, ClientAddress), Failure> {
+    let ip = request.address;
+    let interfaces = Interfaces::read().map_err(|error| kernel_failure("the interfaces cannot be read", &error))?;
+    if let Some(interface) = interfaces.with_address(ip) {
+        return Err(in_use(format!("this machine has {ip} already, on {}", interface.name)));
+    }
+    let (interface, prefix, needs_route) = select_interface(&interfaces, request, held)?;
+    if !interface.ready {
+        let message = format!("the interface {} is down or has no carrier", interface.name);
+        return Err(Failure::new(Win32Code::ERROR_NETWORK_NOT_AVAILABLE, message));
+    }
+    probe_for_duplicate(interface, ip, probe_slot)?;
+    let address = ClientAddress { interface: interface.index, subnet: Subnet { address: ip, prefix }, needs_route };
+    journal::record(state_dir, &address).map_err(|error| kernel_failure("the address cannot be noted", &error))?;
+    Ok((interface.clone(), address))
+}
+
+/// On an interface without hardware addresses no neighbour can be asked.
+fn probe_for_duplicate(interface: &Interface, ip: IpAddr, probe_slot: &mut Option<Probe>) -> Result<(), Failure> {
+    let found = Probe::open(interface, ip).and_then(|probe| match probe {
+        Some(probe) => probe_slot.insert(probe).who_has(),
+        None => Ok(None),
+    });
+    match found.map_err(|error| kernel_failure("the neighbours cannot be asked for the address", &error))? {
+        Some(other) => {
+            let other: Vec<String> = other.iter().map(|byte| format!("{byte:02x}")).collect();
+            Err(in_use(format!("the machine {} on {} has {ip}", other.join(":"), interface.name)))
+        }
+        None => Ok(()),
+    }
+}
+
+/// The interface, the prefix of the address on it, and whether the machine reaches that subnet only by the address.
+fn select_interface<'a>(
+    interfaces: &'a Interfaces,
+    request: &AddressSpec,
+    held: &[IpAddr],
+) -> Result<(&'a Interface, u8, bool), Failure> {
+    let ip = request.address;
+    let by_subnet = interfaces.by_subnet(ip, held);
+    let (interface, own_prefix) = match &request.network {
+        NetworkChoice::BySubnet => by_subnet.map(|(interface, prefix)| (interface, Some(prefix))).ok_or_else(|| {
+            let message = format!("no interface of this node has an address in the subnet of {ip}");
+            Failure::new(Win32Code::ERROR_CLUSTER_NETWORK_NOT_FOUND_FOR_IP, message)
+        })?,
+        NetworkChoice::Named(name) => {
+            let interface = find_interface(interfaces, name, held).ok_or_else(|| {
+                let message = format!("this node has no network `{name}`: Network names an interface, or a subnet");
+                Failure::new(Win32Code::ERROR_CLUSTER_NETWORK_NOT_FOUND, message)
+            })?;
+            let own = interface.subnets.iter().filter(|own| own.contains(ip) && !held.contains(&own.address));
+            (interface, own.map(|own| own.prefix).max())
+        }
+    };
+    if own_prefix.is_none() && !request.outside_subnet {
+        let message = format!(
+            "{ip} is not in a subnet of {}; OverrideAddressMatch=1 serves it there all the same",
+            interface.name
+        );
+        return Err(Failure::new(Win32Code::ERROR_CLUSTER_INVALID_NETWORK, message));
+    }
+    let whole = host_prefix(ip);
+    let prefix = request.prefix.or(own_prefix).unwrap_or(whole);
+    Ok((interface, prefix, prefix < own_prefix.unwrap_or(whole)))
+}
+
+pub(crate) fn find_interface<'a>(interfaces: &'a Interfaces, name: &str, held: &[IpAddr]) -> Option<&'a Interface> {
+    match name.parse::<Subnet>() {
+        Ok(subnet) => interfaces.by_subnet(subnet.address, held).map(|(interface, _)| interface),
+        Err(_) => interfaces.by_name(name),
+    }
+}
+
+pub(crate) fn in_use(message: String) -> Failure {
+    Failure::new(Win32Code::ERROR_CLUSTER_IPADDR_IN_USE, message)
+}
+
+pub(crate) fn kernel_failure(what: &str, error: &io::Error) -> Failure {
+    let code = match error.kind() {
+        io::ErrorKind::PermissionDenied => Win32Code::ERROR_ACCESS_DENIED,
+        _ => Win32Code::ERROR_RESMON_ONLINE_FAILED,
+    };
+    let hint =
+        if code == Win32Code::ERROR_ACCESS_DENIED { "; this needs the capabilities NET_ADMIN and NET_RAW" } else { "" };
+    Failure::new(code, format!("{what}: {error}{hint}"))
+}
+
+pub(crate) fn add_failure(address: &ClientAddress, error: &io::Error) -> Failure {
+    kernel_failure(&format!("{} cannot be put on", address.ip()), error)
+}

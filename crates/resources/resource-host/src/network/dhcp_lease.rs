@@ -1,0 +1,233 @@
+//! Addresses from DHCP servers, renewed in time. A thread of its own asks them: an answer may take seconds.
+
+use crate::lease::clock::file_time;
+use crate::network::addresses::{HostAddresses, find_interface, in_use, kernel_failure};
+use ip_address::dhcp::{Client, DhcpLease, DhcpOutcome};
+use ip_address::{Interface, Interfaces};
+use model::{ResourceId, Win32Code};
+use resource_types::{AddressLease, Call, DhcpLeaseInfo, DhcpLeaseSpec, Failure};
+use std::io;
+use std::net::IpAddr;
+use std::time::{Duration, SystemTime};
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, sleep_until};
+
+/// Between two questions to a server that does not answer, at least (RFC 2131 4.4.5).
+const RETRY_INTERVAL_MIN: Duration = Duration::from_secs(60);
+/// A silence counts for the restarts that follow it.
+const NO_RESPONSE_MEMORY: Duration = Duration::from_secs(60);
+
+struct LeasedAddress {
+    interface: Interface,
+    resource: ResourceId,
+    granted: DhcpLease,
+    obtained: SystemTime,
+    renew_at: Instant,
+    /// `None`: it does not end.
+    expires_at: Option<Instant>,
+}
+
+/// What the order asks for, from whatever server answers first.
+pub(crate) async fn obtain(host: &HostAddresses, request: DhcpLeaseSpec) -> Result<Box<dyn AddressLease>, Failure> {
+    let interfaces = Interfaces::read().map_err(|error| kernel_failure("the interfaces cannot be read", &error))?;
+    let interface = select_interface(&interfaces, request.network.as_deref(), &host.held())?.clone();
+    if !interface.ready {
+        let message = format!("the interface {} is down or has no carrier", interface.name);
+        return Err(Failure::new(Win32Code::ERROR_NETWORK_NOT_AVAILABLE, message));
+    }
+    let (requested_at, wall_time) = (Instant::now(), SystemTime::now());
+    let silent_since = host.dhcp_timeouts.borrow_mut().remove(&interface.index);
+    let was_silent = silent_since.is_some_and(|since| since.elapsed() < NO_RESPONSE_MEMORY);
+    let response =
+        with_client(&interface, request.resource, move |client| client.obtain(request.previous, was_silent)).await;
+    let granted = match response.map_err(|error| kernel_failure("no DHCP server can be asked", &error))? {
+        DhcpOutcome::Leased(granted) => granted,
+        DhcpOutcome::Refused(reason) => return Err(refused(&interface, &reason)),
+        DhcpOutcome::NoReply => {
+            host.dhcp_timeouts.borrow_mut().insert(interface.index, Instant::now());
+            let message = format!("no DHCP server on {} offers an address", interface.name);
+            return Err(Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, message));
+        }
+    };
+    // A server that knows machines by their cards alone.
+    if let Some(other) = interfaces.with_address(granted.address.into()) {
+        let message = format!(
+            "the DHCP server {} gives {}, which this machine has already on {}: it does not know its clients by their identifiers",
+            granted.server, granted.address, other.name
+        );
+        return Err(in_use(message));
+    }
+    let mut leased = LeasedAddress {
+        interface,
+        resource: request.resource,
+        granted,
+        obtained: wall_time,
+        renew_at: requested_at,
+        expires_at: None,
+    };
+    leased.update(granted, requested_at, wall_time);
+    Ok(Box::new(leased))
+}
+
+/// Which the order names, or the only one on which this machine has an IPv4 address.
+fn select_interface<'a>(
+    interfaces: &'a Interfaces,
+    network: Option<&str>,
+    held: &[IpAddr],
+) -> Result<&'a Interface, Failure> {
+    if let Some(network) = network {
+        return find_interface(interfaces, network, held).ok_or_else(|| {
+            let message = format!("this node has no network `{network}`: Network names an interface, or a subnet");
+            Failure::new(Win32Code::ERROR_CLUSTER_NETWORK_NOT_FOUND, message)
+        });
+    }
+    let is_candidate = |interface: &&Interface| {
+        let own = |address: IpAddr| address.is_ipv4() && !held.contains(&address);
+        !interface.loopback && !interface.host_only && interface.subnets.iter().any(|subnet| own(subnet.address))
+    };
+    let candidates: Vec<&Interface> = interfaces.0.values().filter(is_candidate).collect();
+    match candidates.as_slice() {
+        [only] => Ok(only),
+        _ => {
+            let names: Vec<&str> = candidates.iter().map(|interface| interface.name.as_str()).collect();
+            let message = format!("Network has to say which network the address is for: {}", names.join(", "));
+            Err(Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message))
+        }
+    }
+}
+
+async fn with_client<T: Send + 'static>(
+    interface: &Interface,
+    resource: ResourceId,
+    operation: impl FnOnce(&mut Client) -> io::Result<T> + Send + 'static,
+) -> io::Result<T> {
+    let interface = interface.clone();
+    let task = spawn_blocking(move || {
+        let client = Client::open(&interface, resource.0.0)?;
+        let no_hardware_address = || io::Error::other(format!("{} has no hardware address", interface.name));
+        operation(&mut client.ok_or_else(no_hardware_address)?)
+    });
+    task.await.map_err(io::Error::other)?
+}
+
+fn refused(interface: &Interface, reason: &str) -> Failure {
+    let reason = if reason.is_empty() { String::new() } else { format!(": {reason}") };
+    let message = format!("the DHCP server on {} takes the address back{reason}", interface.name);
+    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
+}
+
+impl LeasedAddress {
+    /// `asked`: the server counts from then, or a little later.
+    fn update(&mut self, granted: DhcpLease, requested_at: Instant, wall_time: SystemTime) {
+        let after = |seconds: u32| requested_at + Duration::from_secs(seconds.into());
+        (self.granted, self.obtained) = (granted, wall_time);
+        (self.renew_at, self.expires_at) = (after(granted.renew_s), granted.lease_s.map(after));
+    }
+
+    async fn try_renew(&mut self) -> Result<bool, Failure> {
+        let (requested_at, wall_time, address) = (Instant::now(), SystemTime::now(), self.granted.address);
+        match with_client(&self.interface, self.resource, move |client| client.renew(address)).await {
+            Ok(DhcpOutcome::Leased(granted)) if granted.address == address => {
+                self.update(granted, requested_at, wall_time);
+                Ok(true)
+            }
+            Ok(DhcpOutcome::Leased(granted)) => {
+                Err(refused(&self.interface, &format!("it gives {} instead", granted.address)))
+            }
+            Ok(DhcpOutcome::Refused(reason)) => Err(refused(&self.interface, &reason)),
+            // Until the end there is time.
+            Ok(DhcpOutcome::NoReply) | Err(_) => Ok(false),
+        }
+    }
+
+    async fn renew_when_due(&mut self) -> Result<(), Failure> {
+        loop {
+            sleep_until(self.expires_at.map_or(self.renew_at, |ends| ends.min(self.renew_at))).await;
+            let left = self.expires_at.map(|ends| ends.saturating_duration_since(Instant::now()));
+            if left.is_some_and(|left| left.is_zero()) {
+                let message = format!(
+                    "the lease of {} has ended: the DHCP server {} did not renew it",
+                    self.granted.address, self.granted.server
+                );
+                return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
+            }
+            if self.try_renew().await? {
+                return Ok(());
+            }
+            self.renew_at = Instant::now() + left.map_or(RETRY_INTERVAL_MIN, |left| (left / 2).max(RETRY_INTERVAL_MIN));
+        }
+    }
+}
+
+impl AddressLease for LeasedAddress {
+    fn info(&self) -> DhcpLeaseInfo {
+        let DhcpLease { address, prefix, server, lease_s, .. } = self.granted;
+        let expires = lease_s.map(|seconds| self.obtained + Duration::from_secs(seconds.into()));
+        let interface = self.interface.name.clone();
+        let (obtained, expires) = (file_time(self.obtained), expires.map_or(u64::MAX, file_time));
+        DhcpLeaseInfo { address, prefix, interface, server, obtained, expires }
+    }
+
+    fn renewed(&mut self) -> Call<'_, Result<(), Failure>> {
+        Box::pin(self.renew_when_due())
+    }
+
+    fn renew(&mut self) -> Call<'_, Result<(), Failure>> {
+        Box::pin(async {
+            if self.try_renew().await? {
+                return Ok(());
+            }
+            let message = format!("the DHCP server {} does not answer", self.granted.server);
+            Err(Failure::new(Win32Code::ERROR_TIMEOUT, message))
+        })
+    }
+
+    fn decline(&mut self) -> Call<'_, ()> {
+        let granted = self.granted;
+        Box::pin(async move {
+            // A server that does not hear it finds out by itself.
+            let _ = with_client(&self.interface, self.resource, move |client| client.decline(&granted)).await;
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn interface(index: u32, subnets: &[&str], host_only: bool) -> Interface {
+        let subnets = subnets.iter().map(|text| text.parse().unwrap()).collect();
+        Interface {
+            index,
+            name: format!("eth{index}"),
+            mac: None,
+            ready: true,
+            loopback: false,
+            subnets,
+            dynamic: Vec::new(),
+            unusable: Vec::new(),
+            host_only,
+        }
+    }
+
+    #[test]
+    fn network_must_be_named_if_there_are_several() {
+        let machine = |interfaces: Vec<Interface>| {
+            Interfaces(interfaces.into_iter().map(|interface| (interface.index, interface)).collect())
+        };
+        let name = |all: &Interfaces, network: Option<&str>, held: &[IpAddr]| {
+            select_interface(all, network, held)
+                .map(|interface| interface.name.clone())
+                .map_err(|failure| failure.message)
+        };
+        let bridge = interface(3, &["10.88.0.1/16"], true);
+        let one = machine(vec![interface(1, &["10.0.0.1/24"], false), interface(2, &["fd00::1/64"], false), bridge]);
+        assert_eq!(name(&one, None, &[]), Ok("eth1".into()));
+        let two = machine(vec![interface(1, &["10.0.0.1/24"], false), interface(2, &["10.0.1.1/24"], false)]);
+        assert!(name(&two, None, &[]).unwrap_err().ends_with("eth1, eth2"));
+        assert_eq!(name(&two, None, &[[10, 0, 1, 1].into()]), Ok("eth1".into()), "a client address is not its own");
+        assert_eq!(name(&two, Some("10.0.1.0/24"), &[]), Ok("eth2".into()));
+        assert_eq!(name(&two, Some("eth2"), &[]), Ok("eth2".into()));
+        assert!(name(&two, Some("eth9"), &[]).is_err());
+    }
+}

@@ -1,0 +1,139 @@
+//! Asks over the network whether an application answers: by a connection, or by one HTTP GET of which the first line says it.
+//!
+//! Only the address that was given is asked: a redirection is an answer like others, and no variable of the environment names a proxy.
+
+use crate::network::probe_port::ProbePort;
+use crate::qmp::QmpConnection;
+use resource_types::{Call, ProbeResponder, ProbeTarget, Probes};
+use std::io;
+use std::path::Path;
+use std::time::Duration;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+
+/// The first line of an answer is not longer.
+const STATUS_LINE_BYTES_MAX: u64 = 1024;
+
+pub(crate) struct NetworkProbes;
+
+impl Probes for NetworkProbes {
+    fn listen(&self, port: u16) -> Box<dyn ProbeResponder> {
+        Box::new(ProbePort::open(port))
+    }
+
+    fn probe<'a>(&'a self, target: &'a ProbeTarget, limit: Duration) -> Call<'a, Result<(), String>> {
+        Box::pin(async move {
+            let response = timeout(limit, run_probe(target)).await;
+            response.unwrap_or_else(|_| Err(format!("no answer within {} ms", limit.as_millis())))
+        })
+    }
+
+    fn qmp_command<'a>(
+        &'a self,
+        socket: &'a Path,
+        lines: &'a [&'a str],
+        limit: Duration,
+    ) -> Call<'a, Result<String, String>> {
+        Box::pin(async move {
+            let response = timeout(limit, run_qmp_commands(socket, lines)).await;
+            response.unwrap_or_else(|_| Err(format!("no answer within {} ms", limit.as_millis())))
+        })
+    }
+}
+
+async fn run_qmp_commands(socket: &Path, lines: &[&str]) -> Result<String, String> {
+    let mut connection = QmpConnection::connect(socket).await?;
+    let mut response = String::new();
+    for line in lines {
+        response = connection.execute(line).await?;
+    }
+    Ok(response)
+}
+
+async fn run_probe(target: &ProbeTarget) -> Result<(), String> {
+    let ProbeTarget { host, port, path } = target;
+    let authority = if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") };
+    let connected = TcpStream::connect((host.as_str(), *port)).await;
+    let mut connection = connected.map_err(|error| format!("{authority} cannot be reached: {error}"))?;
+    let Some(path) = path else { return Ok(()) };
+    let line =
+        get(&mut connection, &authority, path).await.map_err(|error| format!("{authority} did not answer: {error}"))?;
+    match parse_status(&line) {
+        Some(200..=299) => Ok(()),
+        Some(300..=399) => Err(format!("{authority} answered {}, and is not followed elsewhere", line.trim_end())),
+        Some(_) => Err(format!("{authority} answered {}", line.trim_end())),
+        None => Err(format!("{authority} does not speak HTTP")),
+    }
+}
+
+/// The first line of the answer, or as much of it as may be read.
+async fn get(connection: &mut TcpStream, host: &str, path: &str) -> io::Result<String> {
+    let request = format!(
+        "GET {path} HTTP/1.1\r\nHost: {host}\r\nUser-Agent: quorate\r\nAccept: */*\r\nConnection: close\r\n\r\n"
+    );
+    connection.write_all(request.as_bytes()).await?;
+    let mut response = connection.take(STATUS_LINE_BYTES_MAX);
+    let mut line = Vec::new();
+    while !line.contains(&b'\n') && response.read_buf(&mut line).await? > 0 {}
+    let end = line.iter().position(|byte| *byte == b'\n').unwrap_or(line.len());
+    Ok(String::from_utf8_lossy(&line[..end]).into_owned())
+}
+
+/// `HTTP/1.1 200 OK`
+fn parse_status(line: &str) -> Option<u16> {
+    let mut fields = line.split_ascii_whitespace();
+    fields.next()?.strip_prefix("HTTP/")?;
+    fields.next()?.parse().ok().filter(|code| (100..600).contains(code))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tokio::net::TcpListener;
+
+    /// What a server that says this is taken for. It says it before it has read the whole question, and never closes.
+    async fn probe_server(text: &'static str, path: Option<&str>, limit_ms: u64) -> Result<(), String> {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let port = listener.local_addr().unwrap().port();
+        let serving = async {
+            let (mut connection, _) = listener.accept().await.unwrap();
+            let _ = connection.write_all(text.as_bytes()).await;
+            std::future::pending::<()>().await;
+        };
+        let target = ProbeTarget { host: "127.0.0.1".into(), port, path: path.map(str::to_owned) };
+        let probing = NetworkProbes.probe(&target, Duration::from_millis(limit_ms));
+        tokio::select! { response = probing => response, () = serving => unreachable!() }
+    }
+
+    #[tokio::test(flavor = "current_thread")]
+    async fn only_a_2xx_status_is_healthy() {
+        assert_eq!(probe_server("HTTP/1.1 204 No Content\r\n\r\n", Some("/"), 20_000).await, Ok(()));
+        assert_eq!(probe_server("HTTP/1.0 200\n", Some("/"), 20_000).await, Ok(()));
+        assert_eq!(probe_server("", None, 20_000).await, Ok(()), "that it listens is enough");
+        for (text, reason) in [
+            ("HTTP/1.1 503 Service Unavailable\r\n", "503 Service Unavailable"),
+            ("HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1:1/\r\n", "not followed"),
+            ("SSH-2.0-OpenSSH\r\n", "does not speak HTTP"),
+            ("HTTP/1.1 999 What\r\n", "does not speak HTTP"),
+        ] {
+            let refused = probe_server(text, Some("/"), 20_000).await.unwrap_err();
+            assert!(refused.contains(reason), "{refused}");
+        }
+    }
+
+    #[tokio::test(flavor = "current_thread")]
+    async fn response_time_and_length_are_limited() {
+        assert!(probe_server("HTTP/1.1 200 OK", Some("/"), 50).await.unwrap_err().contains("within 50 ms"));
+        let endless: &'static str = Box::leak("x".repeat(100_000).into_boxed_str());
+        assert!(probe_server(endless, Some("/"), 20_000).await.unwrap_err().contains("does not speak HTTP"));
+    }
+
+    #[tokio::test(flavor = "current_thread")]
+    async fn closed_port_fails_the_probe() {
+        let port = TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap().port();
+        let target = ProbeTarget { host: "127.0.0.1".into(), port, path: None };
+        let refused = NetworkProbes.probe(&target, Duration::from_secs(20)).await.unwrap_err();
+        assert!(refused.contains("cannot be reached"), "{refused}");
+    }
+}

@@ -1,0 +1,138 @@
+//! A client address that is served: sees when it is lost, and has it put on again when another program took it off.
+
+use crate::network::addresses::{HostAddresses, add_failure, check_not_in_use, kernel_failure};
+use ip_address::watch::Change;
+use ip_address::{ClientAddress, Interface, Interfaces};
+use model::Win32Code;
+use resource_types::{Call, Context, Failure, ServedAddress, Stream};
+use std::cell::Cell;
+use std::rc::Rc;
+use std::time::Duration;
+use tokio::sync::broadcast;
+use tokio::task::{JoinHandle, spawn_local};
+use tokio::time::Instant;
+
+/// So often within [`RESTORE_WINDOW`] an address is put on again; then two programs contend for the interface, and the resource fails.
+const RESTORES_MAX: usize = 5;
+const RESTORE_WINDOW: Duration = Duration::from_secs(600);
+
+pub(crate) struct ActiveAddress {
+    address: ClientAddress,
+    interface: Interface,
+    changes: broadcast::Receiver<Change>,
+    announcing: JoinHandle<()>,
+    description: String,
+    host: Rc<HostAddresses>,
+    /// It was seen not to be there, and is to be put on again.
+    missing: Cell<bool>,
+    restored_at: Vec<Instant>,
+}
+
+impl ActiveAddress {
+    pub(crate) fn new(
+        host: Rc<HostAddresses>,
+        address: ClientAddress,
+        interface: Interface,
+        changes: broadcast::Receiver<Change>,
+        announcing: JoinHandle<()>,
+        description: String,
+    ) -> ActiveAddress {
+        let (missing, restored_at) = (Cell::new(false), Vec::new());
+        ActiveAddress { address, interface, changes, announcing, description, host, missing, restored_at }
+    }
+
+    /// An error if it cannot be served here any more.
+    fn handle_change(&self, change: &Change) -> Result<(), Failure> {
+        match change {
+            Change::Interface { index, ready: false } if *index == self.address.interface => Err(self.no_carrier()),
+            Change::AddressGone { interface, address }
+                if *interface == self.address.interface && *address == self.address.ip() =>
+            {
+                self.check_interface()
+            }
+            Change::Overflow => self.check_interface(),
+            _ => Ok(()),
+        }
+    }
+
+    fn check_interface(&self) -> Result<(), Failure> {
+        let interfaces = Interfaces::read().map_err(|error| kernel_failure("the interfaces cannot be read", &error))?;
+        let interface = interfaces.0.get(&self.address.interface).filter(|interface| interface.ready);
+        let interface = interface.ok_or_else(|| self.no_carrier())?;
+        self.missing.set(!interface.subnets.iter().any(|own| own.address == self.address.ip()));
+        Ok(())
+    }
+
+    fn no_carrier(&self) -> Failure {
+        let message = format!("the interface {} is down or has lost its carrier", self.interface.name);
+        Failure::new(Win32Code::ERROR_NETWORK_NOT_AVAILABLE, message)
+    }
+
+    /// The lease and the gate are as they were, so all that has to be known is that no other machine has taken the address meanwhile.
+    async fn restore(&mut self, context: &Context) -> Result<(), Failure> {
+        let (ip, interface) = (self.address.ip(), &self.interface.name);
+        self.restored_at.retain(|then| then.elapsed() < RESTORE_WINDOW);
+        if self.restored_at.len() >= RESTORES_MAX {
+            let message = format!(
+                "another program has taken {ip} off {interface} {} times within {} minutes: it manages the interface and is \
+                 to leave addresses alone that it does not know",
+                RESTORES_MAX + 1,
+                RESTORE_WINDOW.as_secs() / 60
+            );
+            return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
+        }
+        let keeper = self.host.keeper();
+        keeper.mark_missing(self.address).await.map_err(|error| add_failure(&self.address, &error))?;
+        check_not_in_use(self.interface.clone(), ip).await?;
+        keeper.restore_address(self.address).await.map_err(|error| add_failure(&self.address, &error))?;
+        self.missing.set(false);
+        self.restored_at.push(Instant::now());
+        context.log(Stream::Host, &format!("another program took {ip} off {interface}; it is there again"));
+        let announcing = self.host.announce(&self.interface, ip);
+        let announcing = announcing.map_err(|error| kernel_failure("the address cannot be announced", &error))?;
+        std::mem::replace(&mut self.announcing, announcing).abort();
+        Ok(())
+    }
+}
+
+impl ServedAddress for ActiveAddress {
+    fn lost<'a>(&'a mut self, context: &'a Context) -> Call<'a, Failure> {
+        Box::pin(async {
+            loop {
+                // Also when this was cut off before the address was on again.
+                if self.missing.get()
+                    && let Err(failure) = self.restore(context).await
+                {
+                    return failure;
+                }
+                let change = match self.changes.recv().await {
+                    Ok(change) => change,
+                    Err(broadcast::error::RecvError::Lagged(_)) => Change::Overflow,
+                    // The watch has ended with an error; the checks go on.
+                    Err(broadcast::error::RecvError::Closed) => std::future::pending().await,
+                };
+                if let Err(failure) = self.handle_change(&change) {
+                    return failure;
+                }
+            }
+        })
+    }
+
+    fn check(&self) -> Result<(), Failure> {
+        self.check_interface()
+    }
+
+    fn description(&self) -> String {
+        self.description.clone()
+    }
+}
+
+impl Drop for ActiveAddress {
+    /// Begins to take the address off; the end of the attempt waits for that.
+    fn drop(&mut self) {
+        self.announcing.abort();
+        self.host.names.remove_served(self.address.ip());
+        let (host, address) = (Rc::clone(&self.host), self.address);
+        spawn_local(async move { host.keeper().remove_address(address).await });
+    }
+}

@@ -1,0 +1,293 @@
+//! Starts the processes of an attempt: under the lease, known to the guard, in the attempt's cgroup where there is one.
+
+use crate::lease::Lease;
+use crate::monitor::check_schedule::{InFlightCounter, ReadDelay};
+use crate::process::cgroup::Cgroup;
+use crate::process::children::{Children, Owner};
+use crate::process::exec::ExecStep;
+use crate::process::identity;
+use crate::process::job;
+use crate::process::output::Output;
+use crate::process::procfs;
+use crate::process::shared_programs::{Membership, MembershipHandle, SharedPrograms};
+use crate::process::subreaper::link::{POLL_INTERVAL_MIN, ProgramRun, Subreaper};
+use model::Win32Code;
+use resource_types::context::process::{LineReceiver, RunResult, Signal, Stream};
+use resource_types::{Call, Exit, Failure, NodeIdentity, Process, ProcessCommand, Processes};
+use resource_types::{SharedProgram, SharedProgramSpec};
+use rustix::process::{Pid, test_kill_process_group};
+use std::cell::{Cell, RefCell};
+use std::io;
+use std::os::fd::OwnedFd;
+use std::rc::Rc;
+use std::time::Duration;
+use tokio::task::{spawn_local, yield_now};
+use tokio::time::{Instant, sleep_until};
+
+/// How long the output of an ended process is waited for when others hold it open.
+const OUTPUT_DRAIN_TIMEOUT: Duration = Duration::from_millis(200);
+/// What a process has started may end so much later than it does.
+const DESCENDANT_EXIT_GRACE: Duration = Duration::from_millis(100);
+
+/// What every start of this host needs.
+pub(crate) struct Spawner {
+    pub(crate) lease: Rc<Lease>,
+    pub(crate) children: Rc<Children>,
+    pub(crate) node: Rc<NodeIdentity>,
+    /// The soft limit of open files that applications get; the host raised its own.
+    pub(crate) file_limit: Option<u64>,
+    pub(crate) shared: SharedPrograms,
+    /// The health checks of which nothing was heard yet.
+    pub(crate) starting_checks: InFlightCounter,
+}
+
+/// When processes may be started.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum SpawnPolicy {
+    /// While the lease is held.
+    UnderLease,
+    /// They only end something. They get no cgroup, because the guard may still be killing all that is in the one of this life.
+    Always,
+}
+
+/// The processes of one attempt.
+pub(crate) struct AttemptProcesses {
+    spawner: Rc<Spawner>,
+    owner: Owner,
+    policy: SpawnPolicy,
+    /// From the first start until the attempt's processes have ended.
+    cgroup: RefCell<Option<Cgroup>>,
+    /// During a health check.
+    read_delay: Cell<Option<ReadDelay>>,
+    /// What it has in programs of its group.
+    memberships: RefCell<Vec<Rc<Membership>>>,
+}
+
+impl AttemptProcesses {
+    pub(crate) fn new(spawner: Rc<Spawner>, owner: Owner, policy: SpawnPolicy) -> AttemptProcesses {
+        let (cgroup, read_delay, memberships) = Default::default();
+        AttemptProcesses { spawner, owner, policy, cgroup, read_delay, memberships }
+    }
+
+    /// Programs that start from now on run at once, but nothing is heard of them for so long.
+    pub(crate) fn set_read_delay(&self, read_delay: Option<ReadDelay>) {
+        self.read_delay.set(read_delay);
+    }
+
+    /// Kills every process of the attempt and ends when none is left.
+    pub(crate) async fn kill_all(&self) {
+        for membership in self.memberships.take() {
+            membership.leave(Duration::ZERO).await;
+        }
+        let cgroup = self.cgroup.borrow().clone();
+        self.spawner.children.kill_attempt(self.owner, cgroup.as_ref()).await;
+        self.cgroup.take();
+    }
+
+    fn ensure_cgroup(&self) -> Result<(), Failure> {
+        let needs_one = self.policy == SpawnPolicy::UnderLease && self.cgroup.borrow().is_none();
+        let Some(parent) = self.spawner.children.cgroup.as_ref().filter(|_| needs_one) else { return Ok(()) };
+        let created = parent.create_for_resource(self.owner.resource).map_err(|error| {
+            Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("its cgroup cannot be made: {error}"))
+        })?;
+        self.cgroup.replace(Some(created));
+        Ok(())
+    }
+
+    pub(crate) fn require_lease(&self) -> Result<(), Failure> {
+        if self.policy == SpawnPolicy::Always || self.spawner.lease.is_held() { Ok(()) } else { Err(no_lease()) }
+    }
+
+    async fn start(
+        &self,
+        mut command: ProcessCommand,
+        read_delay: Option<ReadDelay>,
+    ) -> Result<Box<dyn Process>, Failure> {
+        self.require_lease()?;
+        self.ensure_cgroup()?;
+        let job = job::encode(&command, self.spawner.file_limit, self.cgroup.borrow().as_ref().map(Cgroup::path));
+        // The next of many checks takes this memory while it is still in the cache.
+        command.environment = Vec::new();
+        let spawn_failure = |error: io::Error| {
+            Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("no process can be created: {error}"))
+        };
+        let until = self.spawner.lease.until();
+        let subreaper = self.spawner.children.acquire_subreaper(until).await.map_err(spawn_failure)?;
+        // From here on dropping the process kills it.
+        let process = HostedProcess::new(self.owner, subreaper);
+        let _starting = read_delay.map(|_| self.spawner.starting_checks.track());
+        if read_delay.is_some() {
+            // The program competes with the host, which first prepares the other checks that are due.
+            yield_now().await;
+        }
+        // Leases 7, C6: as late as can be.
+        self.require_lease()?;
+        process.subreaper.send_all(&job, &[]).await.map_err(spawn_failure)?;
+        drop(job);
+        let read_from = read_delay.map(|read_delay| read_delay.until(self.spawner.starting_checks.count()));
+        process.watch(Rc::clone(&self.spawner.children), Rc::clone(&command.receive_line), read_from);
+        match process.run.started().await {
+            Ok(()) => Ok(Box::new(process)),
+            Err((step, number)) => Err(exec_failure(&command, step, &io::Error::from_raw_os_error(number))),
+        }
+    }
+}
+
+impl Processes for AttemptProcesses {
+    fn start(&self, command: ProcessCommand) -> Call<'_, Result<Box<dyn Process>, Failure>> {
+        Box::pin(self.start(command, self.read_delay.get()))
+    }
+
+    fn run(&self, command: ProcessCommand, limit: Duration) -> Call<'_, Option<RunResult>> {
+        let read_delay = self.read_delay.get().map(|read_delay| read_delay.capped_by(Some(limit)));
+        let running = async move {
+            let mut process = self.start(command, read_delay).await?;
+            let exit = process.exited().await;
+            Ok((process, exit))
+        };
+        Box::pin(async move { tokio::time::timeout(limit, running).await.ok() })
+    }
+
+    fn share(&self, request: SharedProgramSpec) -> Call<'_, Result<Box<dyn SharedProgram>, Failure>> {
+        Box::pin(async {
+            let membership = self.spawner.shared.membership_for(self.owner.resource, &request.configuration);
+            self.memberships.borrow_mut().push(Rc::clone(&membership));
+            membership.join(&self.spawner, request).await?;
+            Ok(Box::new(MembershipHandle(membership)) as Box<dyn SharedProgram>)
+        })
+    }
+}
+
+pub(crate) fn no_lease() -> Failure {
+    Failure::new(Win32Code::ERROR_CLUSTER_NODE_NOT_MEMBER, "the node holds no lease, so nothing may be started on it")
+}
+
+fn exec_failure(command: &ProcessCommand, step: ExecStep, error: &io::Error) -> Failure {
+    let program = &command.program;
+    if let Some(reason) = identity::describe_failure(&command.identity, step, error) {
+        let code = Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR;
+        return Failure::new(code, format!("`{program}` cannot {reason}"));
+    }
+    let code = match error.kind() {
+        io::ErrorKind::NotFound => Win32Code::ERROR_FILE_NOT_FOUND,
+        io::ErrorKind::PermissionDenied => Win32Code::ERROR_ACCESS_DENIED,
+        _ => Win32Code::ERROR_RESMON_ONLINE_FAILED,
+    };
+    match step {
+        ExecStep::Run => Failure::new(code, format!("`{program}` cannot be run: {error}")),
+        ExecStep::EnterCgroup => Failure::new(code, format!("`{program}` cannot enter its cgroup: {error}")),
+        ExecStep::EnterDirectory => {
+            let message = format!("CurrentDirectory {}: {error}", command.directory.display());
+            Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message)
+        }
+        _ => Failure::new(code, format!("`{program}` cannot be prepared: {error}")),
+    }
+}
+
+async fn read_output(pipes: Vec<OwnedFd>, receive_line: LineReceiver, run: Rc<ProgramRun>) {
+    match Output::new(pipes, Rc::clone(&receive_line)) {
+        Ok(output) => output.receive().await,
+        Err(error) => receive_line(Stream::Host, &format!("its output cannot be read: {error}")),
+    }
+    run.end_output();
+}
+
+/// A program, by way of its subreaper.
+struct HostedProcess {
+    subreaper: Rc<Subreaper>,
+    run: Rc<ProgramRun>,
+    /// What is left of the group runs on when this is dropped.
+    detached: bool,
+}
+
+impl HostedProcess {
+    fn new(owner: Owner, subreaper: Rc<Subreaper>) -> HostedProcess {
+        HostedProcess { run: subreaper.assign_to(owner), subreaper, detached: false }
+    }
+
+    /// Hears what the program says and what becomes of it, until nothing of it is left. Goes on when this is dropped.
+    fn watch(&self, children: Rc<Children>, receive_line: LineReceiver, from: Option<Instant>) {
+        let (subreaper, run) = (Rc::clone(&self.subreaper), Rc::clone(&self.run));
+        spawn_local(async move {
+            if let Some(time) = from.filter(|time| *time > Instant::now()) {
+                sleep_until(time).await;
+            }
+            let read = |pipes| drop(spawn_local(read_output(pipes, Rc::clone(&receive_line), Rc::clone(&run))));
+            subreaper.receive_events(&run, read).await;
+            children.recycle_if_idle(&subreaper);
+        });
+    }
+
+    async fn group_gone(&self) {
+        self.run.exited().await;
+        let mut delay = POLL_INTERVAL_MIN;
+        let exists = |group: Option<Pid>| group.is_some_and(|group| test_kill_process_group(group).is_ok());
+        while !self.run.is_gone() && exists(self.run.group()) {
+            self.run.wait_with_backoff(&mut delay).await;
+        }
+    }
+}
+
+impl Process for HostedProcess {
+    fn exited(&mut self) -> Call<'_, Exit> {
+        Box::pin(self.run.exited())
+    }
+
+    fn exited_within(&mut self, timeout: Duration) -> Call<'_, Option<Exit>> {
+        Box::pin(async move { tokio::time::timeout(timeout, self.run.exited()).await.ok() })
+    }
+
+    fn leftover_count(&self) -> Call<'_, usize> {
+        Box::pin(async {
+            let (started_at, mut delay) = (Instant::now(), POLL_INTERVAL_MIN);
+            loop {
+                // A process whose parent has ended becomes a child of the subreaper.
+                let is_gone = self.run.is_gone();
+                let count = if is_gone { 0 } else { procfs::live_child_count(self.subreaper.pid.as_raw_pid()) };
+                if count == 0 || started_at.elapsed() > DESCENDANT_EXIT_GRACE {
+                    return count;
+                }
+                self.run.wait_with_backoff(&mut delay).await;
+            }
+        })
+    }
+
+    fn is_gone(&self) -> bool {
+        self.run.is_gone()
+    }
+
+    fn signal_group(&self, signal: Signal) {
+        if !self.run.is_gone() {
+            self.subreaper.signal(signal.number() as u8);
+        }
+    }
+
+    fn wait_for_group(&mut self, timeout: Duration) -> Call<'_, bool> {
+        Box::pin(async move { tokio::time::timeout(timeout, self.group_gone()).await.is_ok() })
+    }
+
+    fn output_received(&mut self) -> Call<'_, ()> {
+        Box::pin(async {
+            if tokio::time::timeout(OUTPUT_DRAIN_TIMEOUT, self.run.output_ended()).await.is_err() {
+                self.run.end_output();
+            }
+        })
+    }
+
+    fn keep(mut self: Box<Self>) {
+        self.detached = true;
+    }
+}
+
+impl Drop for HostedProcess {
+    fn drop(&mut self) {
+        if self.run.is_gone() || self.detached {
+            return;
+        }
+        match self.run.has_start_result() {
+            true => self.signal_group(Signal::KILL),
+            // It may not have its whole job yet.
+            false => self.subreaper.dismiss(),
+        }
+    }
+}

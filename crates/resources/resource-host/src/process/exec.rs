@@ -1,0 +1,121 @@
+//! The first moments of a program's process, between its creation by a [subreaper](crate::subreaper) and its program.
+//!
+//! The process asks the kernel to be killed with its parent, and becomes what its [`Job`] says. Its parent sees a pipe close when the program
+//! runs, or reads why it does not.
+
+use crate::process::cgroup;
+use crate::process::identity;
+use crate::process::inherited_env;
+use crate::process::job::{self, Job};
+use nix::sys::signal::SigSet;
+use rustix::io::Errno;
+use rustix::process::{Pid, Resource, Rlimit, Signal, getppid, getrlimit, set_parent_process_death_signal, setrlimit};
+use std::convert::Infallible;
+use std::ffi::OsStr;
+use std::fs::File;
+use std::io::{self, Write};
+use std::os::fd::OwnedFd;
+use std::os::unix::process::CommandExt;
+use std::process::Command;
+
+/// A failure is written in one piece: its [`ExecStep`], then the system's error number, little endian.
+pub(crate) const FAILURE_BYTES: usize = 5;
+
+/// The step at which it failed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum ExecStep {
+    Prepare = 1,
+    EnterCgroup = 2,
+    Run = 3,
+    SetLimits = 4,
+    BecomeGroup = 5,
+    BecomeUser = 6,
+    EnterDirectory = 7,
+}
+
+impl ExecStep {
+    pub(crate) fn from_number(number: u8) -> ExecStep {
+        match number {
+            2 => ExecStep::EnterCgroup,
+            3 => ExecStep::Run,
+            4 => ExecStep::SetLimits,
+            5 => ExecStep::BecomeGroup,
+            6 => ExecStep::BecomeUser,
+            7 => ExecStep::EnterDirectory,
+            _ => ExecStep::Prepare,
+        }
+    }
+}
+
+/// What its parent reads: nothing when the program runs.
+pub(crate) fn decode_failure(bytes: &[u8]) -> Option<(ExecStep, i32)> {
+    let (step, number) = bytes.split_first()?;
+    Some((ExecStep::from_number(*step), i32::from_le_bytes(*number.first_chunk()?)))
+}
+
+/// Called in the new process. Ends it when it cannot become the program.
+pub(crate) fn run_child(job: &[u8], output: &[OwnedFd; 2], parent: Pid, status_pipe: OwnedFd) -> ! {
+    let Err((step, error)) = exec_job(job, output, parent);
+    let mut failure = vec![step as u8];
+    failure.extend_from_slice(&error.raw_os_error().unwrap_or(Errno::INVAL.raw_os_error()).to_le_bytes());
+    // Its parent may be gone; then no one needs it.
+    let _ = File::from(status_pipe).write_all(&failure);
+    std::process::exit(1)
+}
+
+fn exec_job(job: &[u8], output: &[OwnedFd; 2], parent: Pid) -> Result<Infallible, (ExecStep, io::Error)> {
+    let at = |step: ExecStep| move |error: io::Error| (step, error);
+    die_with_parent(parent).map_err(at(ExecStep::Prepare))?;
+    let job = job::decode(job).ok_or((ExecStep::Prepare, Errno::INVAL.into()))?;
+    prepare(&job, output).map_err(at(ExecStep::Prepare))?;
+    if let Some(cgroup) = &job.cgroup {
+        cgroup::enter(cgroup).map_err(at(ExecStep::EnterCgroup))?;
+    }
+    std::env::set_current_dir(&job.directory).map_err(at(ExecStep::EnterDirectory))?;
+    let login_variables = identity::apply(&job.identity)?;
+    // The kernel forgets it when the user changes.
+    die_with_parent(parent).map_err(at(ExecStep::Prepare))?;
+    let mut command = Command::new(&job.program);
+    command.args(&job.arguments);
+    if !job.identity.user.is_empty() {
+        inherited_env::remove_login_variables(&mut command);
+    }
+    command.envs(job.environment.iter().map(|(name, value)| (name, value)));
+    for (name, value) in login_variables {
+        if !is_set(&command, name) {
+            command.env(name, value);
+        }
+    }
+    Err((ExecStep::Run, command.exec()))
+}
+
+fn is_set(command: &Command, name: &str) -> bool {
+    match command.get_envs().find(|(known, _)| *known == OsStr::new(name)) {
+        Some((_, value)) => value.is_some(),
+        None => std::env::var_os(name).is_some(),
+    }
+}
+
+fn die_with_parent(parent: Pid) -> io::Result<()> {
+    set_parent_process_death_signal(Some(Signal::KILL))?;
+    // It may have died before that took effect; its child has another parent by now.
+    if getppid() != Some(parent) {
+        return Err(Errno::SRCH.into());
+    }
+    Ok(())
+}
+
+/// Standard input is /dev/null, as its parent has it.
+fn prepare(job: &Job, [stdout, stderr]: &[OwnedFd; 2]) -> io::Result<()> {
+    rustix::process::setpgid(None, None)?;
+    SigSet::empty().thread_set_mask()?;
+    rustix::stdio::dup2_stdout(stdout)?;
+    rustix::stdio::dup2_stderr(stderr)?;
+    // The host raised its own limit; programs that use select(2) need the usual one.
+    setrlimit(Resource::Nofile, Rlimit { current: job.file_limit, ..getrlimit(Resource::Nofile) })?;
+    // The service may be spared when memory runs out; its applications are not. Less protection may always be asked for.
+    let _ = std::fs::write("/proc/self/oom_score_adj", "0");
+    // The host does without them; the application may want them.
+    let _ = rustix::thread::disable_transparent_huge_pages(false);
+    Ok(())
+}

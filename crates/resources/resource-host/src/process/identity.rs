@@ -1,0 +1,211 @@
+//! The user as which an application runs: the last steps of its process before it becomes the program. The user is looked up here, where it delays
+//! nothing else.
+
+use crate::process::exec::ExecStep;
+use nix::sched::{CloneFlags, unshare};
+use nix::unistd::{self, Gid, Uid, User, getgrouplist, setgid, setgroups, setuid};
+use resource_types::Identity;
+use resource_types::context::resource_limit::ResourceLimit;
+use rustix::io::Errno;
+use rustix::process::{Resource, Rlimit, setrlimit};
+use std::ffi::{CString, OsString};
+use std::io;
+use std::os::fd::AsFd;
+
+/// Stands for "no".
+const NO: &str = "";
+const YES: &str = "y";
+
+/// The words for [`from_fields`].
+pub(crate) fn to_fields(identity: &Identity) -> [OsString; 5] {
+    let Identity { user, group, start_in_home, limits, host_name } = identity;
+    let limits: Vec<String> = limits.iter().map(ToString::to_string).collect();
+    let start_in_home = if *start_in_home { YES } else { NO };
+    [user.as_str(), group, start_in_home, &limits.join(" "), host_name].map(OsString::from)
+}
+
+/// `None` when they are no such words.
+pub(crate) fn from_fields(fields: &mut impl Iterator<Item = OsString>) -> Option<Identity> {
+    let mut next = || fields.next()?.into_string().ok();
+    let (user, group, at_home, limits, host_name) = (next()?, next()?, next()?, next()?, next()?);
+    let limits = limits.split_whitespace().map(|limit| limit.parse::<ResourceLimit>().ok());
+    Some(Identity { user, group, start_in_home: at_home == YES, limits: limits.collect::<Option<_>>()?, host_name })
+}
+
+/// Takes the identity on. Gives back the variables that a login would set.
+pub(crate) fn apply(identity: &Identity) -> Result<Vec<(&'static str, OsString)>, (ExecStep, io::Error)> {
+    if !identity.host_name.is_empty() {
+        set_private_host_name(&identity.host_name);
+    }
+    identity.limits.iter().try_for_each(set_limit).map_err(|error| (ExecStep::SetLimits, error))?;
+    if identity.user.is_empty() && identity.group.is_empty() {
+        return Ok(Vec::new());
+    }
+    let account = find_user(&identity.user).map_err(|error| (ExecStep::BecomeUser, error))?;
+    let group = find_group(&identity.group, &account).map_err(|error| (ExecStep::BecomeGroup, error))?;
+    change_user(&account, group).map_err(|error| (ExecStep::BecomeUser, error))?;
+    if identity.start_in_home && std::env::set_current_dir(&account.home).is_err() {
+        // As a login does.
+        std::env::set_current_dir("/").map_err(|error| (ExecStep::Prepare, error))?;
+    }
+    Ok(account.variables().into_iter().filter(|(_, value)| !value.is_empty()).collect())
+}
+
+/// For this process and what it starts alone. Without the right to it, the program has the name in its environment.
+fn set_private_host_name(name: &str) {
+    if unshare(CloneFlags::CLONE_NEWUTS).is_ok() {
+        // A name that the kernel does not take stays in the environment too.
+        let _ = rustix::system::sethostname(name.as_bytes());
+    }
+}
+
+const RLIMITS: [(&str, Resource); 16] = [
+    ("as", Resource::As),
+    ("core", Resource::Core),
+    ("cpu", Resource::Cpu),
+    ("data", Resource::Data),
+    ("fsize", Resource::Fsize),
+    ("locks", Resource::Locks),
+    ("memlock", Resource::Memlock),
+    ("msgqueue", Resource::Msgqueue),
+    ("nice", Resource::Nice),
+    ("nofile", Resource::Nofile),
+    ("nproc", Resource::Nproc),
+    ("rss", Resource::Rss),
+    ("rtprio", Resource::Rtprio),
+    ("rttime", Resource::Rttime),
+    ("sigpending", Resource::Sigpending),
+    ("stack", Resource::Stack),
+];
+
+fn set_limit(limit: &ResourceLimit) -> io::Result<()> {
+    let kind = RLIMITS.iter().find(|(name, _)| *name == limit.name).map(|(_, kind)| *kind).ok_or(Errno::INVAL)?;
+    Ok(setrlimit(kind, Rlimit { current: limit.soft, maximum: limit.hard })?)
+}
+
+/// A user, known to the system or only by number.
+struct Account {
+    user: Uid,
+    group: Gid,
+    /// Empty when the system does not know the user.
+    name: String,
+    home: OsString,
+    shell: OsString,
+}
+
+impl Account {
+    fn variables(&self) -> [(&'static str, OsString); 4] {
+        [
+            ("HOME", self.home.clone()),
+            ("USER", OsString::from(&self.name)),
+            ("LOGNAME", OsString::from(&self.name)),
+            ("SHELL", self.shell.clone()),
+        ]
+    }
+}
+
+/// This process's own when there is no name.
+fn find_user(name: &str) -> io::Result<Account> {
+    let (number, known) = match name.parse::<u32>() {
+        _ if name.is_empty() => (Some(Uid::effective()), User::from_uid(Uid::effective())?),
+        Ok(number) => (Some(Uid::from_raw(number)), User::from_uid(Uid::from_raw(number))?),
+        Err(_) => (None, User::from_name(name)?),
+    };
+    match (known, number) {
+        (Some(user), _) => Ok(Account {
+            user: user.uid,
+            group: user.gid,
+            name: user.name,
+            home: user.dir.into(),
+            shell: user.shell.into(),
+        }),
+        (None, Some(user)) => {
+            let group = if name.is_empty() { Gid::effective() } else { Gid::from_raw(user.as_raw()) };
+            Ok(Account { user, group, name: String::new(), home: "/".into(), shell: OsString::new() })
+        }
+        (None, None) => Err(Errno::NOENT.into()),
+    }
+}
+
+fn find_group(name: &str, account: &Account) -> io::Result<Gid> {
+    match name.parse::<u32>() {
+        _ if name.is_empty() => Ok(account.group),
+        Ok(number) => Ok(Gid::from_raw(number)),
+        Err(_) => Ok(unistd::Group::from_name(name)?.ok_or(Errno::NOENT)?.gid),
+    }
+}
+
+fn change_user(account: &Account, group: Gid) -> io::Result<()> {
+    // A process that runs as that account already needs no right to become it.
+    if account.user == Uid::effective() && group == Gid::effective() {
+        return Ok(());
+    }
+    // It may open its own output again by name: /dev/stderr.
+    let (user, owner_group) =
+        (rustix::fs::Uid::from_raw(account.user.as_raw()), rustix::fs::Gid::from_raw(group.as_raw()));
+    for output in [io::stdout().as_fd(), io::stderr().as_fd()] {
+        rustix::fs::fchown(output, Some(user), Some(owner_group))?;
+    }
+    let groups = match CString::new(account.name.as_str()) {
+        Ok(name) if !name.is_empty() => getgrouplist(&name, group)?,
+        _ => vec![group],
+    };
+    setgroups(&groups)?;
+    setgid(group)?;
+    Ok(setuid(account.user)?)
+}
+
+/// What went wrong, for people.
+pub(crate) fn describe_failure(identity: &Identity, step: ExecStep, error: &io::Error) -> Option<String> {
+    let Identity { user, group, .. } = identity;
+    let reason = match error.kind() {
+        io::ErrorKind::NotFound => "there is no such one on this node".to_owned(),
+        io::ErrorKind::PermissionDenied => "the service does not run as root".to_owned(),
+        _ => error.to_string(),
+    };
+    match step {
+        ExecStep::BecomeUser if user.is_empty() => Some(format!("run as group `{group}`: {reason}")),
+        ExecStep::BecomeUser => Some(format!("run as user `{user}`: {reason}")),
+        ExecStep::BecomeGroup => Some(format!("run as group `{group}`: {reason}")),
+        ExecStep::SetLimits => Some(format!("have its limits: {error}")),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use resource_types::context::resource_limit::LIMITS;
+
+    #[test]
+    fn identity_round_trips() {
+        let limits = ["nofile=1024:4096", "core=unlimited"].map(|limit| limit.parse().unwrap()).to_vec();
+        let identity = Identity {
+            user: "www".into(),
+            group: String::new(),
+            start_in_home: true,
+            limits,
+            host_name: "shop".into(),
+        };
+        for identity in [identity, Identity::default()] {
+            assert_eq!(from_fields(&mut to_fields(&identity).into_iter()), Some(identity));
+        }
+        assert_eq!(from_fields(&mut [OsString::new()].into_iter()), None);
+    }
+
+    #[test]
+    fn every_accepted_limit_maps_to_an_rlimit() {
+        assert_eq!(RLIMITS.map(|(name, _)| name), LIMITS);
+    }
+
+    #[test]
+    fn user_is_found_by_name_and_uid() {
+        let (root, nobody) = (find_user("root").unwrap(), find_user("4000000").unwrap());
+        assert_eq!((root.user.as_raw(), root.name.as_str()), (0, "root"));
+        assert_eq!((nobody.user.as_raw(), nobody.group.as_raw(), nobody.name.as_str()), (4_000_000, 4_000_000, ""));
+        assert_eq!(find_user("0").unwrap().name, "root");
+        assert_eq!(find_user("no-such-user").err().unwrap().kind(), io::ErrorKind::NotFound);
+        assert_eq!(find_group("", &root).unwrap(), root.group);
+        assert_eq!(find_group("no-such-group", &root).unwrap_err().kind(), io::ErrorKind::NotFound);
+    }
+}

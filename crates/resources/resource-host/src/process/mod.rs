@@ -1,0 +1,16 @@
+//! Starts, tracks and kills the processes of resources. No process of an attempt outlives the attempt or the lease.
+//!
+//! Start reading at `attempt`, then `children` and `subreaper`.
+
+pub(crate) mod attempt;
+pub(crate) mod cgroup;
+pub(crate) mod children;
+pub(crate) mod exec;
+pub(crate) mod identity;
+pub(crate) mod inherited_env;
+pub(crate) mod job;
+pub(crate) mod output;
+pub(crate) mod procfs;
+pub(crate) mod shared_programs;
+pub(crate) mod subreaper;
+pub(crate) mod sweep;

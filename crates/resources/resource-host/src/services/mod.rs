@@ -1,0 +1,359 @@
+//! Services of systemd that attempts run: started by systemd, but ended without it if need be.
+//!
+//! The guard and the journal know a service before it may be started. Nothing is left of it when its permit is gone, systemd says that it is over,
+//! and its control group is empty.
+
+pub(crate) mod held_cgroup;
+pub(crate) mod held_service;
+
+use crate::lease::Lease;
+use crate::outbox::Outbox;
+use crate::process::attempt::no_lease;
+use crate::process::cgroup;
+use crate::process::children::Children;
+use held_cgroup::ServiceCgroup;
+use held_service::{HeldService, QUIET_PERIOD};
+use model::Win32Code;
+use resource_types::{Call, Failure, HeldCgroup, NodeIdentity, RunningService, ServiceSpec, SystemServices};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::io;
+use std::path::Path;
+use std::rc::Rc;
+use std::time::Duration;
+use systemd::{ActiveState, DropIn, Lifetime, Service, Systemd, UnitError, environment};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+
+/// The drop-in with the variables of a resource.
+const VARIABLES_DROP_IN: &str = "quorate-variables";
+/// Between two looks at what is being killed.
+const KILL_INTERVAL: Duration = Duration::from_millis(5);
+/// What a service does after its end (ExecStopPost=) may take so long, unless the node lets go of everything.
+const STOP_POST_TIMEOUT: Duration = Duration::from_secs(10);
+/// Before systemd is asked again that did not answer.
+const RETRY_INTERVAL: Duration = Duration::from_secs(1);
+
+/// All services of this host.
+pub(crate) struct HostServices {
+    lease: Rc<Lease>,
+    children: Rc<Children>,
+    node: Rc<NodeIdentity>,
+    outbox: Rc<Outbox>,
+    /// Made when it is first needed, and again when the bus was away.
+    systemd: RefCell<Option<Systemd>>,
+    /// By their names, each for one attempt; `None` before it may be started.
+    claimed: RefCell<BTreeMap<String, Option<HeldService>>>,
+    /// In which others start what belongs to attempts.
+    groups: RefCell<Vec<Rc<ServiceCgroup>>>,
+}
+
+/// How what is left of a service is ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum StopMode {
+    /// Its own work after its end is done first.
+    Graceful,
+    /// The lease has ended, or nothing renews it any more.
+    Immediate,
+}
+
+impl HostServices {
+    pub(crate) fn new(
+        lease: Rc<Lease>,
+        children: Rc<Children>,
+        node: Rc<NodeIdentity>,
+        outbox: Rc<Outbox>,
+    ) -> HostServices {
+        let (systemd, claimed, groups) = Default::default();
+        HostServices { lease, children, node, outbox, systemd, claimed, groups }
+    }
+
+    /// Kills all of them, and ends when nothing of any is left.
+    pub(crate) async fn stop_all(self: &Rc<Self>) {
+        let claimed = self.claimed.borrow().clone();
+        let mut stopping = JoinSet::new();
+        for (name, held) in claimed.into_iter().filter_map(|(name, held)| Some((name, held?))) {
+            let host = Rc::clone(self);
+            stopping.spawn_local(async move { host.stop_service(&name, &held, StopMode::Immediate).await });
+        }
+        for group in self.groups.borrow().clone() {
+            let host = Rc::clone(self);
+            stopping.spawn_local(async move { host.stop_cgroup(&group).await });
+        }
+        stopping.join_all().await;
+    }
+
+    async fn service(&self, name: &str) -> Result<Service, UnitError> {
+        let known = self.systemd.borrow().clone().filter(|systemd| !systemd.is_closed());
+        let systemd = match known {
+            Some(systemd) => systemd,
+            None => Systemd::connect().await?,
+        };
+        *self.systemd.borrow_mut() = Some(systemd.clone());
+        systemd.service(name).await
+    }
+
+    /// Everything but the start: stops what runs of it beside the cluster, and keeps others from starting it.
+    async fn prepare(&self, service: &Service, request: &ServiceSpec) -> Result<HeldService, UnitError> {
+        let has_new_binding = service.systemd().bind(service.name(), &self.node.state_dir)?;
+        let variables = request.variables.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+        let has_new_variables = match request.variables.is_empty() {
+            true => service.remove_drop_in(Lifetime::Boot, VARIABLES_DROP_IN)?,
+            false => {
+                let text = format!("[Service]\n{}", environment(variables));
+                service.write_drop_in(Lifetime::Boot, &DropIn { name: VARIABLES_DROP_IN.into(), text })?
+            }
+        };
+        if has_new_binding || has_new_variables {
+            service.systemd().reload().await?;
+        }
+        if !service.active_state().await?.is_stopped() {
+            self.outbox.log_host(&format!("{} ran beside the cluster, and is stopped first", service.name()));
+            service.stop().await?;
+        }
+        let group = service.expected_control_group().await?;
+        let group = cgroup::directory_of(&group)
+            .map_err(|error| UnitError::Refused(format!("{} could not be killed: {error}", service.name())))?;
+        let (holder, permit) = (self.node.incarnation.to_string(), service.permit());
+        Ok(HeldService { holder, permit, group })
+    }
+
+    /// From here on it may be started, and the guard and the journal know it.
+    fn permit(&self, held: &HeldService) -> Result<(), Failure> {
+        let known = held.record(&self.node.state_dir).and_then(|()| self.children.register_service(held));
+        known.map_err(|error| not_permitted("it could not be ended", &error))?;
+        // Leases 7, C6: as late as can be.
+        if !self.lease.is_held() {
+            return Err(no_lease());
+        }
+        held.permit().map_err(|error| not_permitted("its permit cannot be written", &error))
+    }
+
+    /// Ends when nothing of it is left, and nothing starts it any more.
+    async fn stop_service(&self, name: &str, held: &HeldService, mode: StopMode) {
+        held.revoke_permit();
+        tokio::select! {
+            () = self.kill(name, held, mode) => {}
+            () = self.wait_until_gone(name, held) => {}
+        }
+        // A note too many has a later life look for what is not there.
+        let _ = held.delete_record(&self.node.state_dir);
+        self.children.unregister_service(held);
+    }
+
+    async fn stop_cgroup(&self, group: &Rc<ServiceCgroup>) {
+        group.kill_and_remove().await;
+        // A note too many has a later life look for what is not there.
+        let _ = group.held.delete_record(&self.node.state_dir);
+        self.children.unregister_service(&group.held);
+        self.groups.borrow_mut().retain(|other| !Rc::ptr_eq(other, group));
+    }
+
+    /// Goes on until it is dropped.
+    async fn kill(&self, name: &str, held: &HeldService, mode: StopMode) {
+        if mode == StopMode::Graceful && self.activity(name).await == Ok(ActiveState::Stopping) {
+            sleep(STOP_POST_TIMEOUT).await;
+        }
+        loop {
+            held.kill();
+            sleep(if mode == StopMode::Graceful { STOP_POST_TIMEOUT } else { KILL_INTERVAL }).await;
+        }
+    }
+
+    /// systemd does one thing after the other. So once it says, after the permit was taken away, that the service is over, no start is under way.
+    /// Where it says nothing, a control group that stays empty for a while has to do.
+    async fn wait_until_gone(&self, name: &str, held: &HeldService) {
+        loop {
+            let (started_at, was_empty) = (Instant::now(), !held.is_populated());
+            let stopped = timeout(QUIET_PERIOD, async { self.service(name).await?.stop().await }).await;
+            match stopped {
+                Ok(Ok(())) if !held.is_populated() => return,
+                Ok(Ok(())) => {
+                    // KillMode= has spared some of it.
+                    held.kill();
+                    sleep(KILL_INTERVAL).await;
+                }
+                _ => {
+                    sleep_until(started_at + QUIET_PERIOD).await;
+                    if was_empty && !held.is_populated() {
+                        return;
+                    }
+                }
+            }
+        }
+    }
+
+    async fn activity(&self, name: &str) -> Result<ActiveState, UnitError> {
+        let response = timeout(QUIET_PERIOD, async { self.service(name).await?.active_state().await }).await;
+        response.unwrap_or_else(|_| Err(UnitError::TimedOut(name.to_owned())))
+    }
+}
+
+/// The services of one attempt.
+pub(crate) struct AttemptServices {
+    host: Rc<HostServices>,
+    /// By its name.
+    service_name: RefCell<Option<String>>,
+    group: RefCell<Option<Rc<ServiceCgroup>>>,
+}
+
+impl AttemptServices {
+    pub(crate) fn new(host: Rc<HostServices>) -> AttemptServices {
+        AttemptServices { host, service_name: RefCell::default(), group: RefCell::default() }
+    }
+
+    /// Ends when nothing of the attempt's service or control group is left, and nothing starts it.
+    pub(crate) async fn stop_all(&self) {
+        let group = self.group.borrow().clone();
+        if let Some(group) = group {
+            self.host.stop_cgroup(&group).await;
+            *self.group.borrow_mut() = None;
+        }
+        // A call that was cut off has left it here as well.
+        let Some(name) = self.service_name.borrow().clone() else { return };
+        let held = self.host.claimed.borrow().get(&name).cloned().flatten();
+        if let Some(held) = held {
+            self.host.stop_service(&name, &held, StopMode::Graceful).await;
+        }
+        self.host.claimed.borrow_mut().remove(&name);
+        *self.service_name.borrow_mut() = None;
+    }
+
+    async fn start(&self, request: ServiceSpec) -> Result<Box<dyn RunningService>, Failure> {
+        let failed = |error| failure(&error);
+        let service = self.host.service(&request.name).await.map_err(failed)?;
+        let name = service.name().to_owned();
+        if service.is_oneshot().await.map_err(failed)? {
+            return Err(oneshot_failure(&name, &service.parts().await.unwrap_or_default()));
+        }
+        if self.host.claimed.borrow().contains_key(&name) {
+            let message = format!("another resource runs {name} on this node");
+            return Err(Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message));
+        }
+        self.host.claimed.borrow_mut().insert(name.clone(), None);
+        *self.service_name.borrow_mut() = Some(name.clone());
+        let held = self.host.prepare(&service, &request).await.map_err(failed)?;
+        // From here on it is ended with the attempt.
+        self.host.claimed.borrow_mut().insert(name.clone(), Some(held.clone()));
+        self.host.permit(&held)?;
+        service.start().await.map_err(failed)?;
+        let group = service.control_group().await.map_err(failed)?;
+        if group.is_some_and(|group| cgroup::directory_of(&group).ok().as_ref() != Some(&held.group)) {
+            let message = format!("{name} runs in another control group than {}", held.group.display());
+            return Err(Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, message));
+        }
+        Ok(Box::new(StartedService { host: Rc::clone(&self.host), name, held }))
+    }
+}
+
+impl SystemServices for AttemptServices {
+    fn start(&self, request: ServiceSpec) -> Call<'_, Result<Box<dyn RunningService>, Failure>> {
+        Box::pin(self.start(request))
+    }
+
+    fn hold_cgroup(&self, group: &str) -> Result<Rc<dyn HeldCgroup>, Failure> {
+        let mounted =
+            cgroup::directory_of(Path::new(group)).map_err(|error| not_permitted("it could not be ended", &error))?;
+        let group = Rc::new(ServiceCgroup::new(&self.host.node, mounted));
+        // From here on it is ended with the attempt.
+        self.host.groups.borrow_mut().push(Rc::clone(&group));
+        *self.group.borrow_mut() = Some(Rc::clone(&group));
+        self.host.permit(&group.held)?;
+        Ok(group)
+    }
+}
+
+struct StartedService {
+    host: Rc<HostServices>,
+    name: String,
+    held: HeldService,
+}
+
+impl StartedService {
+    /// `None`: systemd did not answer, and something of it runs.
+    async fn failure_if_stopped(
+        &self,
+        service: Result<Service, UnitError>,
+        final_activity: Result<ActiveState, UnitError>,
+    ) -> Option<Failure> {
+        match (service, final_activity) {
+            (Ok(service), Ok(_)) => Some(stopped_failure(&service).await),
+            (Err(error), _) | (_, Err(error)) => (!self.held.is_populated()).then(|| failure(&error)),
+        }
+    }
+
+    async fn wait(&self) -> Failure {
+        loop {
+            let service = self.host.service(&self.name).await;
+            let final_activity = match &service {
+                Ok(service) => service.wait_for_state(|activity| !activity.is_running()).await,
+                Err(error) => Err(error.clone()),
+            };
+            if let Some(failure) = self.failure_if_stopped(service, final_activity).await {
+                return failure;
+            }
+            sleep(RETRY_INTERVAL).await;
+        }
+    }
+
+    async fn check_running(&self) -> Result<(), Failure> {
+        let service = self.host.service(&self.name).await;
+        let activity = match &service {
+            Ok(service) => service.active_state().await,
+            Err(error) => Err(error.clone()),
+        };
+        if activity.as_ref().is_ok_and(|activity| activity.is_running()) {
+            return Ok(());
+        }
+        self.failure_if_stopped(service, activity).await.map_or(Ok(()), Err)
+    }
+}
+
+async fn stopped_failure(service: &Service) -> Failure {
+    let (name, result) = (service.name(), service.result().await);
+    let how = match result.as_deref() {
+        Ok("success") => "by itself, or was stopped".to_owned(),
+        Ok(result) => format!("({result})"),
+        Err(error) => format!("({error})"),
+    };
+    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("{name} has ended {how}: systemctl status {name}"))
+}
+
+impl RunningService for StartedService {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn stop(&self) -> Call<'_, Result<(), Failure>> {
+        Box::pin(async {
+            let stopped = async { self.host.service(&self.name).await?.stop().await };
+            stopped.await.map_err(|error| failure(&error))
+        })
+    }
+
+    fn exited(&self) -> Call<'_, Failure> {
+        Box::pin(self.wait())
+    }
+
+    fn check(&self) -> Call<'_, Result<(), Failure>> {
+        Box::pin(self.check_running())
+    }
+}
+
+fn failure(error: &UnitError) -> Failure {
+    Failure::new(error.code(), error.to_string())
+}
+
+/// Debian's `postgresql.service` is such a unit, and `postgresql@15-main.service` its part.
+fn oneshot_failure(name: &str, parts: &[String]) -> Failure {
+    let instead = match parts {
+        [] => "use a Generic Script".to_owned(),
+        parts => format!("set ServiceName to {}", parts.join(" or ")),
+    };
+    let message = format!("{name} has no process that the cluster could watch and kill (Type=oneshot): {instead}");
+    Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message)
+}
+
+fn not_permitted(what: &str, error: &io::Error) -> Failure {
+    Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, format!("it is not started, because {what}: {error}"))
+}

@@ -1,0 +1,370 @@
+//! The disks of attempts: found by their ids, reserved under the lease, mounted.
+//!
+//! Whatever asks a disk is a process of its attempt (`quorate resource-disk`, `fsck`, `mount`), because it may hang. The host goes on then, and
+//! nothing of the attempt counts as ended before that process has.
+
+use crate::lease::Lease;
+use crate::process::attempt::no_lease;
+use crate::storage::volumes;
+use crate::subcommands;
+use block_device::reservation::Claimant;
+use block_device::{Disk, DiskExit, DiskOperation, Key, Machine, Mount, ReleaseMode};
+use model::Win32Code;
+use resource_types::context::process::LineReceiver;
+use resource_types::{
+    Call, Context, DiskSpec, Disks, Exit, Failure, FileSystemCheck, Identity, MountSpec, Process, ProcessCommand,
+    Stream,
+};
+use std::cell::{Cell, RefCell};
+use std::path::Path;
+use std::rc::Rc;
+use std::time::Duration;
+
+/// What takes its time is told so often that it goes on.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
+/// A disk that has not answered by then is lost: longer than an array takes to change its controller.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(30);
+/// Exit status of `fsck`: errors are left (fsck(8)).
+const FSCK_ERRORS_UNCORRECTED: i32 = 4;
+
+/// Of one attempt.
+pub(crate) struct AttemptDisks {
+    lease: Rc<Lease>,
+    machine: Machine,
+    /// The path by which it has its disk. Nothing is known of that of an earlier life.
+    held: RefCell<Option<Disk>>,
+    /// As the order to end the attempt has said. Without such an order it is not known.
+    all_nodes_are_members: Rc<Cell<bool>>,
+}
+
+impl AttemptDisks {
+    pub(crate) fn new(lease: Rc<Lease>, all_nodes_are_members: Rc<Cell<bool>>) -> AttemptDisks {
+        AttemptDisks { lease, machine: Machine::default(), held: RefCell::default(), all_nodes_are_members }
+    }
+
+    /// The path by which the disk is held, or on which its file systems are mounted, or else the one to use.
+    fn path(&self, request: &DiskSpec) -> Option<Disk> {
+        if let Some(held) = self.held.borrow().as_ref() {
+            return self.machine.is_same_disk(held).then(|| held.clone());
+        }
+        let mut paths = self.machine.paths_to(&request.id);
+        let mounts = self.machine.mounts();
+        let is_used = |path: &Disk| {
+            let own =
+                mounts.iter().filter(|mount| request.mounts.iter().any(|own| is_mounted_at(mount, &own.directory)));
+            own.filter_map(|mount| mount.device()).any(|device| path.devices().any(|own| own == device))
+        };
+        let used = paths.iter().position(is_used).unwrap_or(0);
+        (used < paths.len()).then(|| paths.swap_remove(used))
+    }
+
+    fn require_path(&self, request: &DiskSpec) -> Result<Disk, Failure> {
+        self.path(request).ok_or_else(|| {
+            let message = match request.id.strip_prefix("drbd.") {
+                Some(resource) => format!("udev has no device /dev/drbd/by-res/{resource}: udevadm trigger"),
+                None => format!("this node does not see the disk {}: quorate disk list", request.id),
+            };
+            Failure::new(Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED, message)
+        })
+    }
+
+    async fn hold(&self, context: &Context, request: &DiskSpec) -> Result<String, Failure> {
+        let name = self.require_path(request)?.name;
+        if let Some(owner) = &request.witness_owner {
+            self.claim(context, &name, owner).await?;
+            return Ok(format!("{name}, for the witness"));
+        }
+        self.acquire(context, request, &name).await?;
+        // Another node may have changed its partitions.
+        let disk = self.require_path(request)?;
+        *self.held.borrow_mut() = Some(disk.clone());
+        let mut locations = vec![name];
+        for mount in &request.mounts {
+            let device = device_of(&disk, mount).map_err(|reason| {
+                Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, format!("MountPoints: {reason}"))
+            })?;
+            self.check_file_system(context, request.check, device).await?;
+            let (device, directory, options) = (device.to_owned(), mount.directory.clone(), request.options.clone());
+            let outcome = run_disk_command(context, &DiskOperation::Mount { device, directory, options }).await?;
+            outcome.to_result().map_err(failed)?;
+            locations.push(mount.directory.clone());
+        }
+        Ok(locations.join(", "))
+    }
+
+    async fn acquire(&self, context: &Context, request: &DiskSpec, disk: &str) -> Result<(), Failure> {
+        let from_others = request.reservation.map(|reservation| reservation.from_others);
+        let claimant = from_others.map(|from_others| Claimant { key: key(context), from_others });
+        loop {
+            // Leases 7, C6: the process looks at it again, as late as can be.
+            let until = self.lease.until().filter(|_| self.lease.is_held()).ok_or_else(no_lease)?;
+            let outcome =
+                run_disk_command(context, &DiskOperation::Acquire { disk: disk.to_owned(), claimant, until }).await?;
+            // A renewal that came meanwhile is not known to it.
+            if outcome.ended != DiskExit::NoLease || !self.lease.is_held() {
+                return outcome.to_result().map_err(|message| acquire_failure(context, outcome.ended, message));
+            }
+        }
+    }
+
+    /// For the witness, which finds it so on every node.
+    async fn claim(&self, context: &Context, disk: &str, owner: &str) -> Result<(), Failure> {
+        let outcome =
+            run_disk_command(context, &DiskOperation::Claim { disk: disk.to_owned(), owner: owner.to_owned() }).await?;
+        outcome.to_result().map_err(failed)
+    }
+
+    async fn check_file_system(&self, context: &Context, check: FileSystemCheck, device: &str) -> Result<(), Failure> {
+        let flags: &[&str] = match check {
+            FileSystemCheck::Never => return Ok(()),
+            FileSystemCheck::IfNeeded => &["-T", "-a"],
+            FileSystemCheck::Always => &["-T", "-a", "-f"],
+        };
+        let device = format!("/dev/{device}");
+        let arguments = flags.iter().copied().chain([device.as_str()]).map(str::to_owned).collect();
+        let mut process = match context.start_process(command("fsck".into(), arguments, context.log_lines())).await {
+            // A file system with a journal can do without.
+            Err(failure) if failure.code == Win32Code::ERROR_FILE_NOT_FOUND && check != FileSystemCheck::Always => {
+                context.log(Stream::Host, "fsck is not installed, so the file system is not checked");
+                return Ok(());
+            }
+            started => started?,
+        };
+        match wait_for_exit(context, process.as_mut()).await {
+            Exit::Status(status) if status & FSCK_ERRORS_UNCORRECTED == 0 => Ok(()),
+            exit => {
+                let message =
+                    format!("the file system on {device} has errors that fsck does not repair by itself: fsck {exit}");
+                Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message))
+            }
+        }
+    }
+
+    fn check_mounts(&self, request: &DiskSpec) -> Result<(), String> {
+        let disk = self.path(request).ok_or("the disk is gone")?;
+        if let Some(loss) = self.machine.path_failure(&disk.name) {
+            return Err(loss);
+        }
+        let mounts = self.machine.mounts();
+        let may_be_read_only = request.options.split(',').any(|option| option == "ro");
+        request.mounts.iter().try_for_each(|desired| {
+            let directory = &desired.directory;
+            let seen = mounts.iter().rfind(|mount| is_mounted_at(mount, directory));
+            match seen.filter(|mount| mount.device().is_some_and(|device| disk.devices().any(|own| own == device))) {
+                None => Err(format!("it is not mounted at {directory} any more")),
+                Some(mount) if mount.is_read_only && !may_be_read_only => {
+                    Err(format!("the file system at {directory} has become read-only after an error"))
+                }
+                Some(_) => Ok(()),
+            }
+        })
+    }
+
+    async fn check(&self, context: &Context, request: &DiskSpec) -> Result<(), Failure> {
+        self.check_mounts(request).map_err(failed)?;
+        let disk = self.require_path(request)?.name;
+        let disk_command = match &request.witness_owner {
+            Some(owner) => DiskOperation::Claim { disk, owner: owner.clone() },
+            None => DiskOperation::Check { disk, key: key_of(context, request), directories: mount_points(request) },
+        };
+        match tokio::time::timeout(CHECK_TIMEOUT, run_disk_command(context, &disk_command)).await {
+            Ok(outcome) => outcome?.to_result().map_err(failed),
+            Err(_) => Err(failed(format!("the disk has not answered within {} s", CHECK_TIMEOUT.as_secs()))),
+        }
+    }
+
+    async fn release(&self, context: &Context, request: &DiskSpec) -> Result<(), Failure> {
+        // Also when that path is lost: what was mounted by it may still be there.
+        let held = self.held.borrow().clone();
+        let paths = held.or_else(|| self.path(request)).into_iter().map(|disk| disk.name).collect();
+        let reserved = match request.reservation {
+            None => ReleaseMode::Unreserved,
+            Some(reservation) if reservation.node_was_missing && !self.all_nodes_are_members.get() => ReleaseMode::Keep,
+            Some(_) => ReleaseMode::Clear(key(context)),
+        };
+        let outcome =
+            run_disk_command(context, &DiskOperation::Release { paths, reserved, directories: mount_points(request) })
+                .await?;
+        outcome.to_result().map_err(failed)
+    }
+}
+
+impl Disks for AttemptDisks {
+    fn id_of(&self, device: &str) -> Option<String> {
+        let id = self.machine.disks().into_iter().find(|disk| disk.name == device && !disk.id.is_empty())?.id;
+        (self.machine.paths_to(&id).first()?.name == device).then_some(id)
+    }
+
+    fn has_device(&self, id: &str, device: &str) -> bool {
+        self.machine.paths_to(id).iter().any(|disk| disk.devices().any(|own| own == device))
+    }
+
+    fn acquire<'a>(&'a self, context: &'a Context, request: &'a DiskSpec) -> Call<'a, Result<String, Failure>> {
+        Box::pin(self.hold(context, request))
+    }
+
+    fn check_mounted(&self, request: &DiskSpec) -> Result<(), Failure> {
+        self.check_mounts(request).map_err(failed)
+    }
+
+    fn check<'a>(&'a self, context: &'a Context, request: &'a DiskSpec) -> Call<'a, Result<(), Failure>> {
+        Box::pin(self.check(context, request))
+    }
+
+    fn serve<'a>(&'a self, context: &'a Context, members: &'a [String]) -> Call<'a, Result<Box<dyn Process>, Failure>> {
+        Box::pin(volumes::serve(context, members))
+    }
+
+    fn stop_serving<'a>(&'a self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        Box::pin(volumes::stop_serving(context))
+    }
+
+    fn freeze<'a>(&'a self, context: &'a Context, seconds: u32) -> Call<'a, Result<Box<dyn Process>, Failure>> {
+        Box::pin(volumes::freeze(context, seconds))
+    }
+
+    fn thaw<'a>(&'a self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        Box::pin(volumes::thaw(context))
+    }
+
+    fn release<'a>(&'a self, context: &'a Context, request: &'a DiskSpec) -> Call<'a, Result<(), Failure>> {
+        Box::pin(self.release(context, request))
+    }
+}
+
+fn is_mounted_at(mount: &Mount, directory: &str) -> bool {
+    mount.point == Path::new(directory)
+}
+
+fn key(context: &Context) -> Key {
+    Key::new(context.node.id, context.start.epoch, context.start.resource)
+}
+
+fn key_of(context: &Context, request: &DiskSpec) -> Option<Key> {
+    request.reservation.map(|_| key(context))
+}
+
+fn mount_points(request: &DiskSpec) -> Vec<String> {
+    request.mounts.iter().map(|mount| mount.directory.clone()).collect()
+}
+
+/// What is to be mounted.
+fn device_of<'a>(disk: &'a Disk, mount: &MountSpec) -> Result<&'a str, String> {
+    match (mount.partition, disk.partitions.as_slice()) {
+        (None, []) => Ok(&disk.name),
+        (None, [only]) => Ok(&only.name),
+        (None, several) => {
+            let first = several[0].number;
+            Err(format!("the disk has {} partitions, so name one: {first}={}", several.len(), mount.directory))
+        }
+        (Some(number), all) => {
+            let found = all.iter().find(|partition| partition.number == number);
+            found.map(|partition| partition.name.as_str()).ok_or_else(|| format!("the disk has no partition {number}"))
+        }
+    }
+}
+
+/// What a process that was asked has answered.
+struct DiskOutcome {
+    ended: DiskExit,
+    message: String,
+}
+
+impl DiskOutcome {
+    fn to_result(&self) -> Result<(), String> {
+        if self.ended == DiskExit::Done { Ok(()) } else { Err(self.message.clone()) }
+    }
+}
+
+async fn run_disk_command(context: &Context, request: &DiskOperation) -> Result<DiskOutcome, Failure> {
+    let not_found = |error: std::io::Error| {
+        Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("this program is not found: {error}"))
+    };
+    let program = subcommands::own_program().map_err(not_found)?.display().to_string();
+    let arguments = std::iter::once(subcommands::DISK.to_owned()).chain(request.to_args()).collect();
+    let first_line = Rc::new(RefCell::new(String::new()));
+    let captured = Rc::clone(&first_line);
+    let receive_line: LineReceiver = Rc::new(move |stream, line| {
+        // What `mount` says behind that only says where there is more.
+        if stream == Stream::Stderr && captured.borrow().is_empty() {
+            line.trim().clone_into(&mut captured.borrow_mut());
+        }
+    });
+    let mut process = context.start_process(command(program, arguments, receive_line)).await?;
+    // Only writing all that is cached takes long on a disk that answers.
+    if !matches!(request, DiskOperation::Release { .. }) {
+        context.waiting("the disk does not answer".to_owned(), process.exited()).await;
+    }
+    let exit = wait_for_exit(context, process.as_mut()).await;
+    let ended = match exit {
+        Exit::Status(status) => DiskExit::from_status(status),
+        Exit::Signal(_) => DiskExit::Failed,
+    };
+    let stderr = first_line.borrow().clone();
+    Ok(DiskOutcome {
+        ended,
+        message: if stderr.is_empty() { format!("the process that asked the disk {exit}") } else { stderr },
+    })
+}
+
+pub(crate) fn command(program: String, arguments: Vec<String>, receive_line: LineReceiver) -> ProcessCommand {
+    let (directory, environment, identity) = ("/".into(), Vec::new(), Identity::default());
+    ProcessCommand { program, arguments, directory, environment, receive_line, identity }
+}
+
+pub(crate) async fn wait_for_exit(context: &Context, process: &mut dyn Process) -> Exit {
+    loop {
+        let ending = process.exited_within(PROGRESS_INTERVAL);
+        if let Some(exit) = context.waiting("the disk is slow, or does not answer".to_owned(), ending).await {
+            process.output_received().await;
+            return exit;
+        }
+        context.progress();
+    }
+}
+
+fn failed(reason: String) -> Failure {
+    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, reason)
+}
+
+fn acquire_failure(context: &Context, ended: DiskExit, reason: String) -> Failure {
+    let set = |property| format!("quorate resource set {} {property}", model::shell_word(&context.start.resource_name));
+    match ended {
+        DiskExit::ReservedByOthers => {
+            let next = set("TakeFromOthers=1");
+            failed(format!("{reason}; if it is no longer used there: `{next}`"))
+        }
+        DiskExit::Unsupported => {
+            let next = set("UseReservations=0");
+            let message = format!(
+                "the disk takes no reservations, so a silent node could go on writing to it. To use it all the same, and have \
+                 the group wait for such a node: `{next}`"
+            );
+            Failure::new(Win32Code::ERROR_NOT_SUPPORTED, message)
+        }
+        DiskExit::NoLease => no_lease(),
+        DiskExit::Done | DiskExit::Failed | DiskExit::InUse | DiskExit::Changed => failed(reason),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use block_device::Partition;
+
+    #[test]
+    fn mount_must_name_one_of_several_partitions() {
+        let disk = |count: u32| {
+            let partitions = (1..=count).map(|number| Partition { number, name: format!("sdb{number}") }).collect();
+            Disk { name: "sdb".into(), partitions, ..Disk::default() }
+        };
+        let find = |partition, count| {
+            device_of(&disk(count), &MountSpec { partition, directory: "/srv".into() }).map(str::to_owned)
+        };
+        assert_eq!(find(None, 0).as_deref(), Ok("sdb"));
+        assert_eq!(find(None, 1).as_deref(), Ok("sdb1"));
+        assert_eq!(find(Some(2), 2).as_deref(), Ok("sdb2"));
+        assert_eq!(find(None, 2), Err("the disk has 2 partitions, so name one: 1=/srv".into()));
+        assert_eq!(find(Some(3), 2), Err("the disk has no partition 3".into()));
+    }
+}

@@ -1,0 +1,6 @@
+//! Storage services for resource types: cluster disks, shared volumes and checkpointed files.
+
+pub(crate) mod checkpoints;
+pub(crate) mod disks;
+pub(crate) mod volume_flush;
+pub(crate) mod volumes;

@@ -1,0 +1,108 @@
+//! The server of a shared volume, a process of its attempt (`quorate resource-volume`).
+
+use crate::storage::disks::{command, wait_for_exit};
+use crate::subcommands;
+use model::Win32Code;
+use resource_types::context::process::LineReceiver;
+use resource_types::{Context, Failure, Process, ProcessCommand, Stream, volume_directory, volumes_directory};
+use shared_volume::subcommand::{READY, VolumeOperation};
+use std::cell::RefCell;
+use std::path::Path;
+use std::rc::Rc;
+use std::time::Duration;
+use tokio::sync::Notify;
+use tokio::task::spawn_blocking;
+
+/// Longer than it takes to load the kernel's modules.
+const START_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// What such a process says.
+#[derive(Default)]
+struct VolumeOutput {
+    ready: Notify,
+    /// Why it cannot.
+    error: RefCell<String>,
+}
+
+pub(crate) async fn serve(context: &Context, members: &[String]) -> Result<Box<dyn Process>, Failure> {
+    let name = format!("quorate-{}", context.start.resource);
+    let serve = VolumeOperation::Serve { volume_dir: volume_path(context), name, members: members.to_vec() };
+    start_until_ready(context, &serve, "the volume cannot be served").await
+}
+
+pub(crate) async fn stop_serving(context: &Context) -> Result<(), Failure> {
+    run_to_completion(
+        context,
+        &VolumeOperation::Stop { volume_dir: volume_path(context) },
+        "the server of the volume does not end",
+    )
+    .await
+}
+
+pub(crate) async fn freeze(context: &Context, seconds: u32) -> Result<Box<dyn Process>, Failure> {
+    start_until_ready(
+        context,
+        &VolumeOperation::Freeze { volume_dir: volume_path(context), seconds },
+        "its writers cannot be stopped",
+    )
+    .await
+}
+
+pub(crate) async fn thaw(context: &Context) -> Result<(), Failure> {
+    run_to_completion(context, &VolumeOperation::Thaw { volume_dir: volume_path(context) }, "its writers cannot go on")
+        .await
+}
+
+/// Ends when the process has done what others wait for; it runs on.
+async fn start_until_ready(
+    context: &Context,
+    request: &VolumeOperation,
+    error_prefix: &str,
+) -> Result<Box<dyn Process>, Failure> {
+    let (command, output) = build_command(request)?;
+    let mut process = context.start_process(command).await?;
+    tokio::select! {
+        () = output.ready.notified() => return Ok(process),
+        _ = process.exited_within(START_TIMEOUT) => {}
+    }
+    process.output_received().await;
+    Err(failed(error_prefix, &output))
+}
+
+async fn run_to_completion(context: &Context, request: &VolumeOperation, error_prefix: &str) -> Result<(), Failure> {
+    let (command, output) = build_command(request)?;
+    let mut process = context.start_process(command).await?;
+    match wait_for_exit(context, process.as_mut()).await.success() {
+        true => Ok(()),
+        false => Err(failed(error_prefix, &output)),
+    }
+}
+
+fn failed(what: &str, output: &VolumeOutput) -> Failure {
+    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("{what}: {}", output.error.borrow()))
+}
+
+fn volume_path(context: &Context) -> String {
+    volume_directory(&context.node.state_dir, context.start.resource).to_string_lossy().into_owned()
+}
+
+fn build_command(request: &VolumeOperation) -> Result<(ProcessCommand, Rc<VolumeOutput>), Failure> {
+    let program = subcommands::own_program().map_err(|error| {
+        Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("this program is not found: {error}"))
+    })?;
+    let output = Rc::new(VolumeOutput::default());
+    let captured = Rc::clone(&output);
+    let receive_line: LineReceiver = Rc::new(move |stream, line| match stream {
+        Stream::Stdout if line.trim() == READY => captured.ready.notify_one(),
+        _ => line.trim().clone_into(&mut captured.error.borrow_mut()),
+    });
+    let arguments = std::iter::once(subcommands::VOLUME.to_owned()).chain(request.to_args()).collect();
+    Ok((command(program.display().to_string(), arguments, receive_line), output))
+}
+
+/// This life of the node is over: what its processes still have to do on shared volumes fails, and does not keep them from ending.
+pub(crate) async fn abandon(state_dir: &Path) {
+    let directory = volumes_directory(state_dir);
+    // The next life does it again.
+    drop(spawn_blocking(move || shared_volume::abandon(&directory)).await);
+}

@@ -1,0 +1,96 @@
+//! Limits of the kernel for a process (setrlimit(2)), as people write them: `nofile=65536`, `core=unlimited`, `memlock=1G:2G`.
+
+use std::fmt;
+use std::str::FromStr;
+
+/// By their names in limits.conf(5) and in `docker run --ulimit`, of which the kernel has numbers.
+pub const LIMITS: [&str; 16] = [
+    "as",
+    "core",
+    "cpu",
+    "data",
+    "fsize",
+    "locks",
+    "memlock",
+    "msgqueue",
+    "nice",
+    "nofile",
+    "nproc",
+    "rss",
+    "rtprio",
+    "rttime",
+    "sigpending",
+    "stack",
+];
+
+/// One limit; `None` is unlimited.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ResourceLimit {
+    /// One of [`LIMITS`].
+    pub name: &'static str,
+    /// What holds.
+    pub soft: Option<u64>,
+    /// As far as the program may raise it itself.
+    pub hard: Option<u64>,
+}
+
+impl FromStr for ResourceLimit {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<ResourceLimit, String> {
+        let (name, value) = text.split_once('=').ok_or_else(|| format!("`{text}` is not NAME=VALUE"))?;
+        let name = LIMITS
+            .into_iter()
+            .find(|known| known.eq_ignore_ascii_case(name.trim()))
+            .ok_or_else(|| format!("there is no limit `{}`; there are {}", name.trim(), LIMITS.join(", ")))?;
+        let (soft, hard) = value.split_once(':').unwrap_or((value, value));
+        let amount =
+            |text: &str| amount(text.trim()).ok_or_else(|| format!("`{}` is no amount for {name}", text.trim()));
+        let (soft, hard) = (amount(soft)?, amount(hard)?);
+        if soft.unwrap_or(u64::MAX) > hard.unwrap_or(u64::MAX) {
+            return Err(format!("{name} cannot be higher than it may become: `{value}`"));
+        }
+        Ok(ResourceLimit { name, soft, hard })
+    }
+}
+
+/// `Some(None)` is unlimited.
+fn amount(text: &str) -> Option<Option<u64>> {
+    if ["unlimited", "infinity", "-1"].iter().any(|word| word.eq_ignore_ascii_case(text)) {
+        return Some(None);
+    }
+    let (digits, shift) = match text.char_indices().next_back()? {
+        (end, 'k' | 'K') => (&text[..end], 10),
+        (end, 'm' | 'M') => (&text[..end], 20),
+        (end, 'g' | 'G') => (&text[..end], 30),
+        (end, 't' | 'T') => (&text[..end], 40),
+        _ => (text, 0),
+    };
+    digits.parse::<u64>().ok()?.checked_mul(1 << shift).map(Some)
+}
+
+impl fmt::Display for ResourceLimit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let text = |amount: Option<u64>| amount.map_or("unlimited".to_owned(), |amount| amount.to_string());
+        write!(f, "{}={}:{}", self.name, text(self.soft), text(self.hard))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_limits() {
+        let read = |text: &str| text.parse::<ResourceLimit>().map(|limit| limit.to_string());
+        assert_eq!(read("nofile=65536").as_deref(), Ok("nofile=65536:65536"));
+        assert_eq!(read(" NoFile = 1024 : 4k ").as_deref(), Ok("nofile=1024:4096"));
+        assert_eq!(read("core=unlimited").as_deref(), Ok("core=unlimited:unlimited"));
+        assert_eq!(read("memlock=1G:infinity").as_deref(), Ok("memlock=1073741824:unlimited"));
+        for text in
+            ["nofile", "files=1", "nofile=", "nofile=k", "nofile=many", "nofile=2:1", "as=99999999999T", "core=-2"]
+        {
+            assert!(read(text).is_err(), "{text}");
+        }
+    }
+}

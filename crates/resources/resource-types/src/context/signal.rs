@@ -1,0 +1,77 @@
+//! Signals by their names, as people write and read them.
+
+use std::fmt;
+
+/// A signal of the kernel, by its number.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Signal(i32);
+
+impl Signal {
+    pub const TERMINATE: Signal = Signal(15);
+    pub const KILL: Signal = Signal(9);
+
+    pub fn number(self) -> i32 {
+        self.0
+    }
+
+    /// `SIGINT`, `int` and `2` are one; `None` for what is no signal that ends a program.
+    pub fn parse(text: &str) -> Option<Signal> {
+        let text = text.trim();
+        let is_match = |(number, name): &&(i32, &str)| {
+            name.eq_ignore_ascii_case(text) || name[3..].eq_ignore_ascii_case(text) || text.parse() == Ok(*number)
+        };
+        NAMES.iter().find(is_match).map(|(number, _)| Signal(*number))
+    }
+}
+
+impl From<i32> for Signal {
+    fn from(number: i32) -> Signal {
+        Signal(number)
+    }
+}
+
+impl fmt::Display for Signal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match NAMES.iter().find(|(known, _)| *known == self.0) {
+            Some((_, name)) => f.write_str(name),
+            None => write!(f, "signal {}", self.0),
+        }
+    }
+}
+
+/// Those by which programs end, and are asked to. The numbers are those of every machine that this runs on.
+const NAMES: [(i32, &str); 17] = [
+    (1, "SIGHUP"),
+    (2, "SIGINT"),
+    (3, "SIGQUIT"),
+    (4, "SIGILL"),
+    (5, "SIGTRAP"),
+    (6, "SIGABRT"),
+    (7, "SIGBUS"),
+    (8, "SIGFPE"),
+    (9, "SIGKILL"),
+    (10, "SIGUSR1"),
+    (11, "SIGSEGV"),
+    (12, "SIGUSR2"),
+    (13, "SIGPIPE"),
+    (14, "SIGALRM"),
+    (15, "SIGTERM"),
+    (28, "SIGWINCH"),
+    (30, "SIGPWR"),
+];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_signal_by_name_or_number() {
+        for text in ["SIGINT", "sigint", "INT", "int", " 2 "] {
+            assert_eq!(Signal::parse(text), Some(Signal(2)), "{text}");
+        }
+        for text in ["", "SIG", "SIGFOO", "0", "99", "-2", "SIGSTOP"] {
+            assert_eq!(Signal::parse(text), None, "{text}");
+        }
+        assert_eq!((Signal::KILL.to_string(), Signal(40).to_string()), ("SIGKILL".into(), "signal 40".into()));
+    }
+}

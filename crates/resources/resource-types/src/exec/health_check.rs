@@ -1,0 +1,189 @@
+//! Health checks as one property: `http://127.0.0.1:8080/health`, `tcp://127.0.0.1:5432`, or a command line. And when something that was started
+//! is up: when it has stayed for a while, and answers.
+
+use crate::context::Context;
+use crate::context::probe::ProbeTarget;
+use crate::context::process::{Exit, Process, Stream};
+use crate::context::start::Start;
+use http::Uri;
+use model::Value;
+use model::property::Range::Within;
+use model::property::row::{dword, text};
+use model::property::{self, Property};
+use std::time::Duration;
+
+pub(crate) const HEALTH_CHECK: Property = text(
+    "HealthCheck",
+    "checks whether it works: http://127.0.0.1:8080/health, tcp://127.0.0.1:5432, or a command that succeeds with exit status 0",
+)
+.since(2);
+pub(crate) const HEALTH_CHECK_TIMEOUT: Property =
+    dword("HealthCheckTimeout", 5_000, Within(1, 3_600_000), "how long the health check may take").unit("ms").since(2);
+pub(crate) const STARTUP_TIME: Property =
+    dword("StartupTime", 100, Within(0, 3_600_000), "how long it has to run before it counts as online")
+        .unit("ms")
+        .since(2);
+
+/// Between two questions while it comes up.
+const BACKOFF_MIN: Duration = Duration::from_millis(10);
+const BACKOFF_MAX: Duration = Duration::from_secs(1);
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+enum HealthCheck {
+    Probe(ProbeTarget),
+    Command(String),
+}
+
+/// How a resource is known to work.
+#[derive(Default)]
+pub(crate) struct Health {
+    check: Option<HealthCheck>,
+    timeout: Duration,
+    startup: Duration,
+}
+
+impl Health {
+    pub(crate) fn read(start: &Start) -> Result<Health, String> {
+        let ms = |row: &Property| match property::default_value(row) {
+            Value::Dword(default) if start.level >= row.level => start.dword(row.name, default).into(),
+            _ => 0,
+        };
+        Ok(Health {
+            check: parse(start.text(HEALTH_CHECK.name))?,
+            timeout: Duration::from_millis(ms(&HEALTH_CHECK_TIMEOUT)),
+            startup: Duration::from_millis(ms(&STARTUP_TIME)),
+        })
+    }
+
+    pub(crate) fn has_check(&self) -> bool {
+        self.check.is_some()
+    }
+
+    /// Good without a health check. `run` runs a command line.
+    pub(crate) async fn run_check(
+        &self,
+        context: &Context,
+        run: impl AsyncFn(&str, Duration) -> Result<(), String>,
+    ) -> Result<(), String> {
+        match &self.check {
+            None => Ok(()),
+            Some(HealthCheck::Probe(target)) => context.probes().probe(target, self.timeout).await,
+            Some(HealthCheck::Command(line)) => run(line, self.timeout).await,
+        }
+    }
+
+    /// Ends when it is up, or with how it has ended.
+    pub(crate) async fn wait_until_up(
+        &self,
+        context: &Context,
+        process: &mut dyn Process,
+        run: impl AsyncFn(&str, Duration) -> Result<(), String>,
+    ) -> Result<(), Exit> {
+        let waited =
+            if self.has_check() { self.wait_until_healthy(context, process, run).await? } else { Duration::ZERO };
+        // Something else may have answered, because it has the port or the data: then what was started ends in a moment.
+        match self.startup.saturating_sub(waited) {
+            Duration::ZERO => Ok(()),
+            rest => process.exited_within(rest).await.map_or(Ok(()), Err),
+        }
+    }
+
+    /// Answers for how long it has run at least.
+    async fn wait_until_healthy(
+        &self,
+        context: &Context,
+        process: &mut dyn Process,
+        run: impl AsyncFn(&str, Duration) -> Result<(), String>,
+    ) -> Result<Duration, Exit> {
+        let (mut waited, mut pause, mut last_logged) = (Duration::ZERO, BACKOFF_MIN, String::new());
+        loop {
+            if let Some(exit) = process.exited_within(pause).await {
+                return Err(exit);
+            }
+            waited += pause;
+            let Err(why) = self.run_check(context, &run).await else { return Ok(waited) };
+            if last_logged != why {
+                context.log(Stream::Host, &format!("its health check is not good yet: {why}"));
+                last_logged = why;
+            }
+            pause = (pause * 2).min(BACKOFF_MAX);
+        }
+    }
+}
+
+/// `None` for none.
+fn parse(text: &str) -> Result<Option<HealthCheck>, String> {
+    let text = text.trim();
+    let scheme = text.split_once("://").map(|(scheme, _)| scheme.to_ascii_lowercase());
+    match scheme.as_deref() {
+        _ if text.is_empty() => Ok(None),
+        Some("http" | "tcp") => parse_target(text).map(|target| Some(HealthCheck::Probe(target))),
+        Some("https") => Err(format!("HealthCheck asks without TLS; a command can do it: curl --fail --silent {text}")),
+        Some(other) if other.bytes().all(|c| c.is_ascii_alphanumeric()) => {
+            Err(format!("HealthCheck knows http:// and tcp://, not {other}://"))
+        }
+        _ => Ok(Some(HealthCheck::Command(text.to_owned()))),
+    }
+}
+
+fn parse_target(text: &str) -> Result<ProbeTarget, String> {
+    let bad = |why: &str| format!("HealthCheck `{text}` {why}");
+    let address: Uri = text.parse().map_err(|error| bad(&format!("is no address: {error}")))?;
+    let is_http = address.scheme_str().is_some_and(|scheme| scheme.eq_ignore_ascii_case("http"));
+    let authority = address.authority().map_or("", |authority| authority.as_str());
+    if authority.contains('@') {
+        return Err(bad("has a user's name, which is not sent"));
+    }
+    let has_port = authority.rsplit(']').next().is_some_and(|end| end.contains(':'));
+    let host = address.host().unwrap_or_default().trim_start_matches('[').trim_end_matches(']');
+    let port = if has_port { address.port_u16() } else { is_http.then_some(80) }.filter(|port| *port != 0);
+    let path = address.path_and_query().map_or("/", |path| path.as_str());
+    match port {
+        _ if host.is_empty() => Err(bad("names no host")),
+        None => Err(bad("needs a port from 1 to 65535")),
+        Some(_) if !is_http && path != "/" => Err(bad("has a path, which only http:// asks for")),
+        Some(port) => Ok(ProbeTarget { host: host.to_owned(), port, path: is_http.then(|| path.to_owned()) }),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[track_caller]
+    fn assert_probe(text: &str, host: &str, port: u16, path: Option<&str>) {
+        let target = ProbeTarget { host: host.into(), port, path: path.map(str::to_owned) };
+        assert_eq!(parse(text), Ok(Some(HealthCheck::Probe(target))), "{text}");
+    }
+
+    #[test]
+    fn urls_are_probes_and_anything_else_is_a_command() {
+        assert_probe("http://127.0.0.1:8080/health?deep=1", "127.0.0.1", 8080, Some("/health?deep=1"));
+        assert_probe(" HTTP://localhost ", "localhost", 80, Some("/"));
+        assert_probe("http://[::1]:81/", "::1", 81, Some("/"));
+        assert_probe("tcp://127.0.0.1:5432", "127.0.0.1", 5432, None);
+        assert_probe("tcp://[::1]:5432/", "::1", 5432, None);
+        assert_eq!(parse("  "), Ok(None));
+        for command in ["pg_isready -q", "curl --fail http://localhost/", "/usr/bin/test -e /x"] {
+            assert_eq!(parse(command), Ok(Some(HealthCheck::Command(command.into()))));
+        }
+    }
+
+    #[test]
+    fn invalid_urls_are_rejected_with_reason() {
+        for (text, why) in [
+            ("https://localhost/", "curl --fail"),
+            ("udp://localhost:53", "not udp://"),
+            ("tcp://localhost", "needs a port"),
+            ("tcp://localhost:0", "needs a port"),
+            ("tcp://localhost:80/x", "only http://"),
+            ("http://me:secret@localhost/", "user's name"),
+            ("http://local host/", "is no address"),
+            ("http://localhost/\r\nX: y", "is no address"),
+            ("http://localhost:99999/", "needs a port"),
+        ] {
+            let refused = parse(text).expect_err(text);
+            assert!(refused.contains(why), "{refused}");
+        }
+    }
+}

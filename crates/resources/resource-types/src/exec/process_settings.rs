@@ -1,0 +1,102 @@
+//! In what the programs of a Generic Application run: its folder, environment, user and limits, and the shell if there is to be one.
+
+use crate::context::Context;
+use crate::context::process::{Identity, LineReceiver, ProcessCommand};
+use crate::exec::command_line::split_command_line;
+use model::property::Property;
+use model::property::row::{list, text};
+use std::path::PathBuf;
+
+pub(crate) const GROUP: Property =
+    text("Group", "the group with whose rights the program runs; when empty, that of User").since(2);
+pub(crate) const LIMITS: Property =
+    list("Limits", "limits of the kernel for the program: nofile=65536, core=unlimited, memlock=1G:2G").since(2);
+pub(crate) const SHELL: Property =
+    text("Shell", "the shell that runs CommandLine, such as /bin/sh; when empty, the program runs without a shell")
+        .since(2);
+pub(crate) const USER: Property = text(
+    "User",
+    "the user with whose rights the program runs, and with its groups and HOME; when empty, the user of the cluster service, mostly root",
+)
+.since(2);
+
+#[derive(Default)]
+pub(crate) struct ProcessSettings {
+    directory: PathBuf,
+    environment: Vec<(String, String)>,
+    identity: Identity,
+    /// Empty for none.
+    shell: String,
+}
+
+impl ProcessSettings {
+    /// Makes the resource's own folder when no other is given.
+    pub(crate) fn read(context: &Context) -> Result<ProcessSettings, String> {
+        let start = &context.start;
+        let given = start.text("CurrentDirectory");
+        let user = start.text(USER.name).trim();
+        let network_variables = context.network_variables();
+        let host_name = start.host_names().map(|names| names.host.clone()).unwrap_or_default();
+        let limits = start.list(LIMITS.name).iter().filter(|limit| !limit.trim().is_empty()).map(|limit| limit.parse());
+        let identity = Identity {
+            user: user.to_owned(),
+            group: start.text(GROUP.name).trim().to_owned(),
+            // The resource's own folder lies in one that is closed to other users.
+            start_in_home: given.is_empty() && !user.is_empty(),
+            limits: limits.collect::<Result<_, _>>().map_err(|why| format!("Limits cannot be used: {why}"))?,
+            host_name,
+        };
+        let directory = match given {
+            "" if identity.start_in_home => PathBuf::from("/"),
+            "" => context.create_resource_directory()?,
+            given => PathBuf::from(given),
+        };
+        let mut environment = context.environment();
+        environment.extend(network_variables);
+        for item in start.list("Environment") {
+            let (name, value) = item
+                .split_once('=')
+                .filter(|(name, _)| !name.is_empty() && !item.contains('\0'))
+                .ok_or_else(|| format!("Environment has `{item}`, which is not NAME=VALUE"))?;
+            environment.push((name.to_owned(), value.to_owned()));
+        }
+        Ok(ProcessSettings { directory, environment, identity, shell: start.text(SHELL.name).trim().to_owned() })
+    }
+
+    /// What runs for a command line.
+    pub(crate) fn argv(&self, line: &str) -> Result<Vec<String>, String> {
+        if self.shell.is_empty() {
+            return split_command_line(line).map_err(|error| error.to_string());
+        }
+        match line.trim() {
+            "" => Err("the command line is empty".to_owned()),
+            _ => Ok(vec![self.shell.clone(), "-c".to_owned(), line.to_owned()]),
+        }
+    }
+
+    pub(crate) fn command(&self, argv: &[String], receive_line: LineReceiver) -> ProcessCommand {
+        ProcessCommand {
+            program: argv[0].clone(),
+            arguments: argv[1..].to_vec(),
+            directory: self.directory.clone(),
+            environment: self.environment.clone(),
+            receive_line,
+            identity: self.identity.clone(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn shell_is_only_used_when_configured() {
+        let mut settings = ProcessSettings::default();
+        let line = "cat /etc/passwd | wc -l";
+        assert_eq!(settings.argv(line).unwrap(), ["cat", "/etc/passwd", "|", "wc", "-l"]);
+        settings.shell = "/bin/sh".into();
+        assert_eq!(settings.argv(line).unwrap(), ["/bin/sh", "-c", line]);
+        assert!(settings.argv("  ").is_err());
+    }
+}

@@ -1,0 +1,35 @@
+//! Programs that are run to their end, for what they answer.
+
+use crate::context::Context;
+use crate::context::process::{ProcessCommand, Signal};
+use crate::exec::output_tail::OutputTail;
+use std::time::Duration;
+
+/// The last line of its output, or why it has none: it could not be run, failed, or took longer than `limit`. What is left of it is killed.
+pub(crate) async fn run(context: &Context, command: ProcessCommand, timeout: Duration) -> Result<String, String> {
+    let program = command.program.clone();
+    let result = try_run(context, command, timeout).await;
+    result.unwrap_or_else(|| Err(format!("`{program}` took longer than {} ms", timeout.as_millis())))
+}
+
+/// As [`run`], and `None` when it took too long. Its start counts too: the program or its folder may be on a mount that hangs.
+pub(crate) async fn try_run(
+    context: &Context,
+    mut command: ProcessCommand,
+    timeout: Duration,
+) -> Option<Result<String, String>> {
+    let tail = OutputTail::default();
+    command.receive_line = tail.record(command.receive_line);
+    let program = command.program.clone();
+    let (mut process, exit) = match context.run_process(command, timeout).await? {
+        Ok(finished) => finished,
+        Err(failure) => return Some(Err(failure.message)),
+    };
+    process.signal_group(Signal::KILL);
+    process.output_received().await;
+    Some(match tail.last_line() {
+        _ if exit.success() => Ok(tail.stdout()),
+        line if line.is_empty() => Err(format!("`{program}` {exit}")),
+        line => Err(line),
+    })
+}

@@ -1,0 +1,96 @@
+//! The properties that types with file systems have in common: where those are mounted, and how.
+
+use crate::context::disk::{FileSystemCheck, MountSpec};
+use crate::context::start::Start;
+use model::property::Property;
+use model::property::Range::Listed;
+use model::property::row::{dword, text};
+
+pub(crate) const RUN_CHECK: Property = dword(
+    "DiskRunChkDsk",
+    0,
+    Listed(&[(0, "when it needs it"), (2, "always"), (4, "never")]),
+    "when a file system is checked before it is mounted",
+);
+pub(crate) const MOUNT_OPTIONS: Property = text("MountOptions", "options of `mount`: noatime,discard");
+
+/// Without what is there no machine runs; folders below them are free.
+const SYSTEM_DIRECTORIES: &[&str] = &[
+    "/", "/bin", "/boot", "/dev", "/etc", "/home", "/lib", "/lib64", "/proc", "/root", "/run", "/sbin", "/sys", "/tmp",
+    "/usr", "/var", "/var/lib", "/var/log",
+];
+
+pub(crate) fn check_policy(start: &Start) -> FileSystemCheck {
+    match start.dword(RUN_CHECK.name, 0) {
+        2 => FileSystemCheck::Always,
+        4 => FileSystemCheck::Never,
+        _ => FileSystemCheck::IfNeeded,
+    }
+}
+
+pub(crate) fn options(start: &Start) -> String {
+    start.text(MOUNT_OPTIONS.name).trim().to_owned()
+}
+
+/// What MountPoints says.
+pub(crate) fn mounts(items: &[String]) -> Result<Vec<MountSpec>, String> {
+    let mounts = items.iter().map(|item| parse_mount(item)).collect::<Result<Vec<_>, _>>()?;
+    let is_duplicate = |mount: &MountSpec| {
+        mounts.iter().filter(|other| other.directory == mount.directory || other.partition == mount.partition).count()
+            > 1
+    };
+    match mounts.iter().find(|mount| is_duplicate(mount)) {
+        Some(duplicate) => Err(format!("MountPoints has {} or its partition twice", duplicate.directory)),
+        None => Ok(mounts),
+    }
+}
+
+/// `/srv/data`, or `2=/srv/log` for partition 2.
+fn parse_mount(item: &str) -> Result<MountSpec, String> {
+    let (partition, directory) = match item.trim().split_once('=') {
+        Some((number, directory)) if !number.starts_with('/') => {
+            let known = number.trim().parse().ok().filter(|number| *number > 0);
+            let number = known.ok_or_else(|| format!("MountPoints: `{number}` is no number of a partition"))?;
+            (Some(number), directory.trim())
+        }
+        _ => (None, item.trim()),
+    };
+    let mut components = directory.split('/').skip(1).filter(|component| !component.is_empty()).peekable();
+    if !directory.starts_with('/') || components.clone().any(|component| [".", ".."].contains(&component)) {
+        return Err(format!("MountPoints: `{directory}` is no whole path, such as /srv/data"));
+    }
+    // As the kernel shows it.
+    let directory = if components.peek().is_none() {
+        "/".to_owned()
+    } else {
+        components.map(|component| format!("/{component}")).collect()
+    };
+    match SYSTEM_DIRECTORIES.contains(&directory.as_str()) {
+        true => Err(format!("MountPoints: {directory} belongs to the system of the node")),
+        false => Ok(MountSpec { partition, directory }),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn mount_points_are_absolute_paths_with_optional_partition() {
+        let read = |item| parse_mount(item).map(|mount| (mount.partition, mount.directory));
+        assert_eq!(read("/srv/data/"), Ok((None, "/srv/data".into())));
+        assert_eq!(read(" 2 = /srv//log"), Ok((Some(2), "/srv/log".into())));
+        assert_eq!(read("/srv/a=b"), Ok((None, "/srv/a=b".into())));
+        for bad in ["", "srv", "0=/srv/a", "x=/srv/a", "/srv/../etc", "/", "/etc/", "1=/var/lib"] {
+            assert!(read(bad).is_err(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn duplicate_directory_or_partition_is_rejected() {
+        let read = |items: &[&str]| mounts(&items.iter().map(|item| (*item).to_owned()).collect::<Vec<_>>());
+        assert_eq!(read(&["1=/srv/a", "2=/srv/b"]).map(|mounts| mounts.len()), Ok(2));
+        assert!(read(&["1=/srv/a", "2=/srv/a"]).is_err());
+        assert!(read(&["/srv/a", "/srv/b"]).is_err());
+    }
+}

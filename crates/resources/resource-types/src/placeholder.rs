@@ -1,0 +1,43 @@
+//! Resources that only stand for what the services do themselves, as they do with a Cloud Witness. They are Online as soon as they are sound.
+
+use crate::{Call, Context, Failure, ResourceType};
+use model::Win32Code;
+
+/// With what is wrong with its properties, if anything is.
+pub(crate) struct Placeholder(pub(crate) fn(&Context) -> Result<(), String>);
+
+fn succeed<'a>() -> Call<'a, Result<(), Failure>> {
+    Box::pin(async { Ok(()) })
+}
+
+impl ResourceType for Placeholder {
+    fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        Box::pin(async {
+            (self.0)(context).map_err(|why| Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, why))
+        })
+    }
+
+    fn online<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        succeed()
+    }
+
+    fn offline<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        succeed()
+    }
+
+    fn terminate<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        succeed()
+    }
+
+    fn looks_alive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        succeed()
+    }
+
+    fn is_alive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        succeed()
+    }
+
+    fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
+        Box::pin(async {})
+    }
+}

@@ -1,0 +1,202 @@
+//! A share of NFS: an export of the kernel's server. Clients know its files by an `fsid` that is the same on every node, so they go on with the
+//! files that they have open when another node serves them.
+//!
+//! The group's address has to depend on the share, not the other way round: a client that reaches a node without the export gets an error, and does
+//! not wait.
+
+use crate::context::process::{Identity, ProcessCommand, Stream};
+use crate::context::start::Start;
+use crate::exec::path_lookup::find_program;
+use crate::exec::short_command;
+use crate::exec::user_path::UserPath;
+use crate::types::{CLIENTS, OPTIONS, READ_ONLY, shared_path};
+use crate::{Context, Failure};
+use model::Win32Code;
+use std::fs;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use std::rc::Rc;
+use std::time::Duration;
+
+/// What is exported now: the path, a tab, a client with its options.
+const EXPORT_TABLE: &str = "/var/lib/nfs/etab";
+/// The kernel's server.
+const NFSD_DIRECTORY: &str = "/proc/fs/nfsd";
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
+
+pub(crate) struct Export {
+    path: String,
+    clients: Vec<String>,
+    options: String,
+}
+
+impl Export {
+    /// Changes nothing.
+    pub(crate) fn read(start: &Start) -> Result<Export, String> {
+        let path = shared_path(start)?.trim_end_matches('/').to_owned();
+        if path.is_empty() || path.contains(char::is_whitespace) {
+            return Err(format!(
+                "Path `{path}` cannot be exported: NFS wants a folder below / without blanks in its path"
+            ));
+        }
+        let clients: Vec<String> = start.list(CLIENTS).iter().map(|client| client.trim().to_owned()).collect();
+        if clients.is_empty() {
+            return Err("Clients has to say who may use it, as 10.0.0.0/24: NFS asks for no password".into());
+        }
+        if let Some(bad) = clients.iter().find(|client| client.is_empty() || client.contains(char::is_whitespace)) {
+            return Err(format!("Clients has `{bad}`, which is no client"));
+        }
+        let access = if start.dword(READ_ONLY, 0) == 1 { "ro" } else { "rw" };
+        let mut options = format!("{access},sync,no_subtree_check,fsid={}", start.resource);
+        start.list(OPTIONS).iter().for_each(|option| options.extend([",", option.trim()]));
+        Ok(Export { path, clients, options })
+    }
+
+    pub(crate) fn description(&self) -> String {
+        format!("{} for {}", self.path, self.clients.join(", "))
+    }
+
+    pub(crate) async fn publish(&self, context: &Context) -> Result<(), Failure> {
+        if server_threads() == 0 {
+            let message = "the kernel's NFS server does not run on this node: systemctl enable --now nfs-server";
+            return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
+        }
+        for client in &self.clients {
+            exportfs(context, &["-o", &self.options, &export_argument(client, &self.path)]).await?;
+        }
+        self.check()
+    }
+
+    /// Nothing is left of it when this succeeds: neither the export nor files that clients have open, which would keep the disk from being unmounted.
+    pub(crate) async fn unpublish(&self, context: &Context) -> Result<(), Failure> {
+        if is_exported(&export_table(), &self.path) {
+            for client in &self.clients {
+                // One that is not there any more is an error too; what counts is what is left.
+                let _ = exportfs(context, &["-u", &export_argument(client, &self.path)]).await;
+            }
+            exportfs(context, &["-f"]).await?;
+        }
+        if is_exported(&export_table(), &self.path) {
+            let message = format!("{} is still exported: exportfs -v", self.path);
+            return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
+        }
+        for client in close_files(context, &self.path).await {
+            context.log(Stream::Host, &format!("the files were closed that client {client} had open on the disk"));
+        }
+        Ok(())
+    }
+
+    pub(crate) fn check(&self) -> Result<(), Failure> {
+        let failed = |why: String| Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, why));
+        if server_threads() == 0 {
+            return failed("the kernel's NFS server has stopped".into());
+        }
+        match is_exported(&export_table(), &self.path) {
+            true => Ok(()),
+            false => failed(format!("{} is not exported any more", self.path)),
+        }
+    }
+}
+
+async fn exportfs(context: &Context, arguments: &[&str]) -> Result<(), Failure> {
+    let missing = "this node has no exportfs: install the package nfs-kernel-server (Debian) or nfs-utils (Red Hat)";
+    let program = find_program("exportfs").ok_or_else(|| Failure::new(Win32Code::ERROR_FILE_NOT_FOUND, missing))?;
+    let command = ProcessCommand {
+        program: program.display().to_string(),
+        arguments: arguments.iter().map(|arg| (*arg).to_owned()).collect(),
+        directory: "/".into(),
+        environment: Vec::new(),
+        receive_line: Rc::new(|_, _| {}),
+        identity: Identity::default(),
+    };
+    let outcome = short_command::run(context, command, COMMAND_TIMEOUT).await;
+    outcome.map(drop).map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, why))
+}
+
+/// An address of IPv6 stands in brackets, without the length of its prefix.
+fn export_argument(client: &str, path: &str) -> String {
+    match client.split_once('/') {
+        _ if !client.contains(':') || client.starts_with('[') => format!("{client}:{path}"),
+        Some((address, prefix)) => format!("[{address}]/{prefix}:{path}"),
+        None => format!("[{client}]:{path}"),
+    }
+}
+
+fn export_table() -> String {
+    fs::read_to_string(EXPORT_TABLE).unwrap_or_default()
+}
+
+fn is_exported(export_table: &str, path: &str) -> bool {
+    export_table.lines().any(|line| line.split('\t').next() == Some(path))
+}
+
+/// Of the server; 0 when it does not run.
+fn server_threads() -> u32 {
+    fs::read_to_string(Path::new(NFSD_DIRECTORY).join("threads"))
+        .ok()
+        .and_then(|text| text.trim().parse().ok())
+        .unwrap_or(0)
+}
+
+/// Has the server forget what clients have open on the disk of this folder, and answers who they were. A disk on which the machine itself lives is
+/// left as it is: it is never unmounted.
+async fn close_files(context: &Context, directory: &str) -> Vec<String> {
+    let shared = UserPath::new(context, directory, COMMAND_TIMEOUT);
+    let device = shared.run("stat", &["-L", "-c", "%d"]).await.ok().and_then(|number| number.parse().ok());
+    let root_device = fs::metadata("/").ok().map(|root| root.dev());
+    let Some(disk) = device.filter(|disk| Some(*disk) != root_device) else { return Vec::new() };
+    // The server answers when the disk has.
+    let write_control = async |file: &Path, line: &str| {
+        let arguments = ["-c", r#"printf '%s\n' "$1" >"$2""#, "sh", line];
+        UserPath::new(context, file, COMMAND_TIMEOUT).run("sh", &arguments).await.is_ok()
+    };
+    // Locks of NFS 3, and since Linux 6.9 everything of NFS 4.
+    write_control(&Path::new(NFSD_DIRECTORY).join("unlock_filesystem"), directory).await;
+    let mut closed = Vec::new();
+    for client in fs::read_dir(Path::new(NFSD_DIRECTORY).join("clients")).into_iter().flatten().flatten() {
+        let states = fs::read_to_string(client.path().join("states")).unwrap_or_default();
+        if states.contains(&superblock(disk)) && write_control(&client.path().join("ctl"), "expire").await {
+            closed.push(client.file_name().to_string_lossy().into_owned());
+        }
+    }
+    closed
+}
+
+/// As the kernel names a disk beside each open file: `superblock: "08:10:1234"`.
+fn superblock(device: u64) -> String {
+    let major = (device >> 32 & 0xFFFF_F000) | (device >> 8 & 0xFFF);
+    let minor = (device >> 12 & 0xFFFF_FF00) | (device & 0xFF);
+    format!("superblock: \"{major:02x}:{minor:02x}:")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn clients_are_formatted_for_exportfs() {
+        for (client, written) in [
+            ("10.0.0.0/24", "10.0.0.0/24:/srv"),
+            ("*.example.org", "*.example.org:/srv"),
+            ("fd77::/64", "[fd77::]/64:/srv"),
+            ("fd77::1", "[fd77::1]:/srv"),
+            ("[fd77::]/64", "[fd77::]/64:/srv"),
+        ] {
+            assert_eq!(export_argument(client, "/srv"), written);
+        }
+    }
+
+    #[test]
+    fn export_is_matched_by_full_path() {
+        let export_table = "/srv/data\t10.0.0.0/24(rw,sync)\n/srv/data2\tada(ro)\n";
+        assert!(is_exported(export_table, "/srv/data") && !is_exported(export_table, "/srv"));
+        assert!(!is_exported("", "/srv/data"));
+    }
+
+    #[test]
+    fn superblock_matches_kernel_format() {
+        assert_eq!(superblock(0x0810), "superblock: \"08:10:");
+        assert_eq!(superblock(0x10_0305), "superblock: \"03:105:");
+        assert_eq!(superblock(259 << 8 | 3), "superblock: \"103:03:");
+    }
+}

@@ -1,0 +1,403 @@
+//! A share of SMB. All shares of a group have one `smbd`, with a configuration and databases of its own, which listens at the addresses of the group
+//! and nowhere else: other groups, and the machine itself, may have theirs beside it. Its users, and their passwords, are those of the machine.
+
+use crate::context::probe::ProbeTarget;
+use crate::context::process::{Exit, Identity, ProcessCommand, Stream};
+use crate::context::shared_program::{SharedProgram, SharedProgramSpec};
+use crate::context::start::Start;
+use crate::exec::path_lookup::find_program;
+use crate::exec::short_command;
+use crate::exec::user_path::UserPath;
+use crate::types::{
+    CLIENTS, FILE_SHARE_ADDRESSES, FILE_SHARE_SERVER, MAX_USERS, OPTIONS, READ_ONLY, REMARK, SHARE_FLAGS, SHARE_NAME,
+    STATE_DIRECTORY, shared_path,
+};
+use crate::{Context, Failure};
+use model::{Win32Code, limit};
+use std::fmt::Write;
+use std::io::ErrorKind;
+use std::net::{IpAddr, TcpListener};
+use std::path::PathBuf;
+use std::rc::Rc;
+use std::time::Duration;
+
+const PORT: u16 = 445;
+/// Where Samba keeps the passwords of a machine's users.
+const PASSWORD_DATABASE: &str = "/var/lib/samba/private/passdb.tdb";
+/// What an administrator wants of every server of a group, on each node.
+const ADMIN_SETTINGS: &str = "/etc/quorate/smb.conf";
+/// The databases of a server. Others than root are kept out of the first.
+const DIRECTORIES: [(&str, &str, u32); 6] = [
+    ("private dir", "private", 0o700),
+    ("state directory", "state", 0o755),
+    ("lock directory", "lock", 0o755),
+    ("cache directory", "cache", 0o755),
+    ("pid directory", "run", 0o755),
+    ("ncalrpc dir", "ncalrpc", 0o755),
+];
+const CONTROL_TIMEOUT: Duration = Duration::from_secs(5);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
+/// To write what its clients have sent, and to end.
+const STOP_TIMEOUT: Duration = Duration::from_secs(5);
+/// Between two questions while it comes up.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+// ShareFlags (SHI1005_FLAGS of MS-SRVS).
+const CACHING: u32 = 0x30;
+const ACCESS_BASED_LISTS: u32 = 0x800;
+const ENCRYPTED: u32 = 0x8000;
+
+pub(crate) struct SmbShare {
+    name: String,
+    section: String,
+    addresses: Vec<IpAddr>,
+    server_name: String,
+    /// Of the group on this node: its configuration.
+    directory: PathBuf,
+    /// The databases.
+    state: PathBuf,
+}
+
+impl SmbShare {
+    /// Changes nothing.
+    pub(crate) fn read(context: &Context) -> Result<SmbShare, String> {
+        let start = &context.start;
+        let name = start.text(SHARE_NAME).trim().to_owned();
+        check_share_name(&name)?;
+        let address = |text: &String| text.trim().parse().map_err(|_| format!("Addresses has `{text}`, which is none"));
+        let addresses: Vec<IpAddr> = start.list(FILE_SHARE_ADDRESSES).iter().map(address).collect::<Result<_, _>>()?;
+        if addresses.is_empty() {
+            return Err("its group has no IP Address at which clients could find it".into());
+        }
+        let directory = context.node.state_dir.join("file-servers").join(start.group.to_string());
+        let state = match start.text(STATE_DIRECTORY).trim() {
+            "" => directory.clone(),
+            given if given.starts_with('/') => PathBuf::from(given),
+            given => return Err(format!("StateDirectory is `{given}`, and has to begin with /")),
+        };
+        let server_name = match start.text(FILE_SHARE_SERVER).trim() {
+            "" => net_bios_name(&start.group_name),
+            given => net_bios_name(given),
+        };
+        Ok(SmbShare { section: section(&name, start)?, name, addresses, server_name, directory, state })
+    }
+
+    /// `\\FILES\Data at 10.0.0.90`
+    pub(crate) fn description(&self) -> String {
+        let addresses: Vec<String> = self.addresses.iter().map(ToString::to_string).collect();
+        format!(r"\\{}\{} at {}", self.server_name, self.name, addresses.join(", "))
+    }
+
+    fn configuration(&self) -> PathBuf {
+        self.directory.join("smb.conf")
+    }
+
+    /// Ends when clients get an answer.
+    pub(crate) async fn serve(&self, context: &Context) -> Result<Box<dyn SharedProgram>, Failure> {
+        let missing = "this node has no smbd: install the package samba";
+        let program = find_program("smbd").ok_or_else(|| Failure::new(Win32Code::ERROR_FILE_NOT_FOUND, missing))?;
+        self.create_directories(context).await.map_err(failed)?;
+        let configuration = self.configuration();
+        let command = ProcessCommand {
+            program: program.display().to_string(),
+            arguments: vec![
+                "--foreground".into(),
+                "--no-process-group".into(),
+                "--debug-stdout".into(),
+                format!("--configfile={}", configuration.display()),
+            ],
+            directory: "/".into(),
+            environment: Vec::new(),
+            receive_line: context.log_lines(),
+            identity: Identity::default(),
+        };
+        let (group, name, section, header) =
+            (context.start.group, self.name.clone(), self.section.clone(), self.global_section());
+        let addresses = self.addresses.clone();
+        let check = Rc::new(move || check_port(&addresses));
+        let server = context
+            .share_program(SharedProgramSpec { group, command, check, configuration, header, section, name })
+            .await?;
+        self.wait_until_up(context, server.as_ref()).await?;
+        // One that another share has just started can be told nothing before it is up, and may have read its configuration without this share.
+        if server.was_already_running() {
+            self.send_control(context, server.as_ref(), &["reload-config"]).await;
+        }
+        Ok(server)
+    }
+
+    async fn wait_until_up(&self, context: &Context, server: &dyn SharedProgram) -> Result<(), Failure> {
+        loop {
+            if self.probe(context).await.is_ok() {
+                return Ok(());
+            }
+            if let Some(exit) = server.exited_within(POLL_INTERVAL).await {
+                return Err(exit_failure(exit));
+            }
+        }
+    }
+
+    /// Clients that have it open lose it. When others are left, the server goes on for them.
+    pub(crate) async fn stop(&self, context: &Context, server: &dyn SharedProgram) {
+        if server.leave(STOP_TIMEOUT).await {
+            self.send_control(context, server, &["reload-config"]).await;
+            self.send_control(context, server, &["close-share", &self.name]).await;
+        }
+    }
+
+    /// At one of its addresses: of several, others may be for other subnets.
+    async fn probe(&self, context: &Context) -> Result<(), String> {
+        let mut last_error = String::new();
+        for address in &self.addresses {
+            let target = ProbeTarget { host: address.to_string(), port: PORT, path: None };
+            match context.probes().probe(&target, PROBE_TIMEOUT).await {
+                Ok(()) => return Ok(()),
+                Err(why) => last_error = why,
+            }
+        }
+        Err(last_error)
+    }
+
+    pub(crate) async fn check(&self, context: &Context) -> Result<(), Failure> {
+        self.probe(context).await.map_err(|why| failed(format!("smbd does not answer: {why}")))
+    }
+
+    /// What it cannot be told it finds out within a minute.
+    async fn send_control(&self, context: &Context, server: &dyn SharedProgram, args: &[&str]) {
+        let Some(program) = find_program("smbcontrol") else { return };
+        let configuration = format!("--configfile={}", self.configuration().display());
+        let arguments = [&[configuration.as_str(), "smbd"], args].concat();
+        let command = ProcessCommand {
+            program: program.display().to_string(),
+            arguments: arguments.into_iter().map(str::to_owned).collect(),
+            directory: "/".into(),
+            environment: Vec::new(),
+            receive_line: Rc::new(|_, _| {}),
+            identity: Identity::default(),
+        };
+        let result = short_command::run(context, command, CONTROL_TIMEOUT).await;
+        if let Err(why) = result
+            // The other shares may just be ending it.
+            && server.exited_within(STOP_TIMEOUT).await.is_none()
+        {
+            context.log(Stream::Host, &format!("smbd could not be told to {}: {why}", args.join(" ")));
+        }
+    }
+
+    async fn create_directories(&self, context: &Context) -> Result<(), String> {
+        let databases = DIRECTORIES.map(|(_, name, mode)| (self.state.join(name), mode));
+        for (directory, mode) in [(self.directory.clone(), 0o755)].into_iter().chain(databases) {
+            let directory = UserPath::new(context, directory, context.start.call_timeout());
+            directory.run("mkdir", &["-p", "-m", &format!("{mode:o}")]).await.map_err(|error| error.to_string())?;
+        }
+        Ok(())
+    }
+
+    /// What concerns all shares of the group.
+    fn global_section(&self) -> String {
+        let addresses: Vec<String> = self.addresses.iter().map(ToString::to_string).collect();
+        let mut text = format!(
+            "# Made by quorate for each start. What every node is to add is in {ADMIN_SETTINGS}.\n\
+             [global]\n\
+             \tnetbios name = {}\n\
+             \tinterfaces = {}\n\
+             \tbind interfaces only = yes\n\
+             \tsmb ports = {PORT}\n\
+             \tdisable netbios = yes\n\
+             \tpassdb backend = tdbsam:{PASSWORD_DATABASE}\n\
+             \tmap to guest = Bad User\n\
+             \tload printers = no\n\
+             \tprintcap name = /dev/null\n\
+             \tdisable spoolss = yes\n",
+            self.server_name,
+            addresses.join(" "),
+        );
+        for (setting, name, _) in DIRECTORIES {
+            let _ = writeln!(text, "\t{setting} = {}", self.state.join(name).display());
+        }
+        let _ = writeln!(text, "\tinclude = {ADMIN_SETTINGS}");
+        text
+    }
+}
+
+/// The machine's own Samba listens at every address unless it is told not to, and would answer instead of the group's.
+fn check_port(addresses: &[IpAddr]) -> Result<(), Failure> {
+    let is_in_use = |address: &&IpAddr| {
+        TcpListener::bind((**address, PORT)).is_err_and(|error| error.kind() == ErrorKind::AddrInUse)
+    };
+    match addresses.iter().find(is_in_use) {
+        None => Ok(()),
+        Some(address) => Err(failed(format!(
+            "another program listens at port {PORT} of {address}; the machine's own Samba is ended by `systemctl disable --now smbd` (Red Hat: smb)"
+        ))),
+    }
+}
+
+pub(crate) fn exit_failure(exit: Exit) -> Failure {
+    failed(format!("smbd {exit}; quorate resource log has what it said"))
+}
+
+fn failed(message: String) -> Failure {
+    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
+}
+
+/// What Windows allows, but for names that mean something to Samba.
+pub fn check_share_name(name: &str) -> Result<(), String> {
+    const FORBIDDEN: &str = "\\/[]:|<>+=;,*?\"%";
+    const RESERVED: [&str; 5] = ["global", "homes", "printers", "print$", "ipc$"];
+    let is_bad = |c: char| c.is_control() || FORBIDDEN.contains(c);
+    match name {
+        "" => Err("ShareName is not set".into()),
+        _ if name.chars().count() > 80 || name.contains(is_bad) => Err(format!(
+            "ShareName `{name}` cannot be the name of a share: it has at most 80 characters, and none of {FORBIDDEN}"
+        )),
+        _ if RESERVED.iter().any(|reserved| name.eq_ignore_ascii_case(reserved)) => {
+            Err(format!("ShareName `{name}` means something else to Samba"))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// At most 15 letters, digits and hyphens.
+fn net_bios_name(name: &str) -> String {
+    let name = name.split('.').next().unwrap_or_default();
+    let filtered = name.chars().filter(|c| c.is_ascii_alphanumeric() || *c == '-').take(15);
+    match filtered.collect::<String>().trim_matches('-') {
+        "" => "QUORATE".into(),
+        filtered => filtered.to_ascii_uppercase(),
+    }
+}
+
+/// Samba replaces `%U` and its like with the names of users and others, so that clients would look for another folder.
+fn literal_path(start: &Start) -> Result<&str, String> {
+    let path = shared_path(start)?;
+    match path.contains('%') {
+        false => Ok(path),
+        true => Err(format!("Path is `{path}`, and Samba cannot serve a folder with a % in its path")),
+    }
+}
+
+/// The share's own part of the configuration.
+fn section(name: &str, start: &Start) -> Result<String, String> {
+    let yes_or_no = |yes: bool| if yes { "yes" } else { "no" };
+    let flags = start.dword(SHARE_FLAGS, 0);
+    let caching = match flags & CACHING {
+        0x10 => "documents",
+        0x20 => "programs",
+        0x30 => "disable",
+        _ => "manual",
+    };
+    let mut lines = vec![
+        format!("path = {}", literal_path(start)?),
+        format!("read only = {}", yes_or_no(start.dword(READ_ONLY, 0) == 1)),
+        format!("csc policy = {caching}"),
+    ];
+    if !start.text(REMARK).is_empty() {
+        lines.push(format!("comment = {}", start.text(REMARK)));
+    }
+    if let Some(count) = limit::from_number(start.dword(MAX_USERS, limit::NONE)) {
+        lines.push(format!("max connections = {count}"));
+    }
+    if flags & ACCESS_BASED_LISTS != 0 {
+        lines.push("hide unreadable = yes".into());
+    }
+    if flags & ENCRYPTED != 0 {
+        lines.push("smb encrypt = required".into());
+    }
+    if !start.list(CLIENTS).is_empty() {
+        lines.push(format!("hosts allow = {}", start.list(CLIENTS).join(" ")));
+    }
+    for option in start.list(OPTIONS) {
+        match option.contains('=') && !option.trim_start().starts_with('[') {
+            true => lines.push(option.trim().to_owned()),
+            false => {
+                return Err(format!(
+                    "Options has `{option}`, which is no NAME = VALUE; in a value, a comma is typed as \\,"
+                ));
+            }
+        }
+    }
+    if let Some(line) = lines.iter().find(|line| line.contains(char::is_control)) {
+        return Err(format!("`{}` has to be one line", line.escape_debug()));
+    }
+    if let Some(line) = lines.iter().find(|line| line.trim_end().ends_with('\\')) {
+        return Err(format!(
+            "`{line}` cannot end with a backslash: Samba would take the next setting for a part of it"
+        ));
+    }
+    Ok(format!("\n[{name}]\n\t{}\n", lines.join("\n\t")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::Value;
+
+    fn start(properties: &[(&str, Value)]) -> Start {
+        Start::for_test("File Share", properties)
+    }
+
+    fn text(text: &str) -> Value {
+        Value::Sz(text.into())
+    }
+
+    #[test]
+    fn share_properties_become_a_section() {
+        let path = ("Path", text("/srv/data"));
+        assert_eq!(
+            section("Data", &start(std::slice::from_ref(&path))).unwrap(),
+            "\n[Data]\n\tpath = /srv/data\n\tread only = no\n\tcsc policy = manual\n"
+        );
+        let all = [
+            path,
+            ("ReadOnly", Value::Dword(1)),
+            ("ShareFlags", Value::Dword(0x8830)),
+            ("MaxUsers", Value::Dword(5)),
+            ("Clients", Value::MultiSz(vec!["10.0.0.0/24".into(), "ada".into()])),
+            ("Options", Value::MultiSz(vec!["valid users = @staff".into()])),
+        ];
+        let lines = section("Data", &start(&all)).unwrap();
+        for line in [
+            "read only = yes",
+            "csc policy = disable",
+            "max connections = 5",
+            "hide unreadable = yes",
+            "smb encrypt = required",
+            "hosts allow = 10.0.0.0/24 ada",
+            "valid users = @staff",
+        ] {
+            assert!(lines.contains(&format!("\n\t{line}\n")), "{line}: {lines}");
+        }
+    }
+
+    #[test]
+    fn properties_cannot_escape_the_section() {
+        let path = ("Path", text("/srv"));
+        for bad in [
+            ("Remark", text("a\n[global]")),
+            ("Options", Value::MultiSz(vec!["[global]".into()])),
+            ("Options", Value::MultiSz(vec!["[x] = y".into()])),
+            ("Options", Value::MultiSz(vec!["guest ok".into()])),
+            ("Remark", text("C:\\old\\ ")),
+            ("Options", Value::MultiSz(vec!["comment = x\\".into()])),
+        ] {
+            assert!(section("Data", &start(&[path.clone(), bad.clone()])).is_err(), "{bad:?}");
+        }
+        for bad in ["srv", "/srv/%U", "/srv/x\\"] {
+            assert!(section("Data", &start(&[("Path", text(bad))])).is_err(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn share_and_netbios_names_are_valid_for_clients() {
+        for good in ["Data", "Daten 2024", "Größe", "old$"] {
+            assert_eq!(check_share_name(good), Ok(()), "{good}");
+        }
+        for bad in ["", "a/b", "a]", "GLOBAL", "ipc$", "a\nb"] {
+            assert!(check_share_name(bad).is_err(), "{bad}");
+        }
+        assert_eq!(net_bios_name("files.example.org"), "FILES");
+        assert_eq!(net_bios_name("Größe 2 with a long name"), "GRE2WITHALONGNA");
+        assert_eq!(net_bios_name("Ä"), "QUORATE");
+    }
+}

@@ -1,0 +1,105 @@
+//! A Physical Disk that is a shared volume: it is served to all nodes for as long as its disk does what it should, and stands still for backups.
+
+use crate::context::disk::{CHECK_DISK, DiskSpec, SHARED_VOLUME, VOLUME_MEMBERS};
+use crate::race::first_of;
+use crate::{Call, Context, Exit, Failure, Process, StatusUpdate};
+use model::{BackupMode, Win32Code, fold};
+
+/// Where no time is given: as long as WSFC lets a file system stand still.
+const BACKUP_S_DEFAULT: u32 = 60;
+const BACKUP_S_MAX: u32 = 3_600;
+
+pub(crate) struct ServedVolume {
+    server: Box<dyn Process>,
+    /// What the cluster shows of it.
+    status: String,
+    /// While nothing is written.
+    frozen: Option<Box<dyn Process>>,
+    lost: Option<Failure>,
+}
+
+/// One of its processes has ended.
+enum ProcessExit {
+    Server(Exit),
+    Freeze,
+}
+
+impl ServedVolume {
+    /// `places`: where the disk is mounted.
+    pub(crate) async fn start(context: &Context, mounts: &str) -> Result<ServedVolume, Failure> {
+        let server = context.disks().serve(context, context.start.list(VOLUME_MEMBERS)).await?;
+        let mounts = format!("{mounts}, which all nodes have as {}", context.start.text(SHARED_VOLUME));
+        context.set_status(&mounts);
+        Ok(ServedVolume { server, status: mounts, frozen: None, lost: None })
+    }
+
+    pub(crate) async fn watch_failure(&mut self, context: &Context) -> Failure {
+        if let Some(lost) = &self.lost {
+            return lost.clone();
+        }
+        loop {
+            let server = &mut self.server;
+            let mut exits: Vec<Call<'_, ProcessExit>> =
+                vec![Box::pin(async { ProcessExit::Server(server.exited().await) })];
+            if let Some(freezing) = &mut self.frozen {
+                exits.push(Box::pin(async {
+                    freezing.exited().await;
+                    ProcessExit::Freeze
+                }));
+            }
+            match first_of(exits).await {
+                ProcessExit::Server(exit) => {
+                    return Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("the server of the volume {exit}"));
+                }
+                ProcessExit::Freeze => self.report_thawed(context),
+            }
+        }
+    }
+
+    fn report_thawed(&mut self, context: &Context) {
+        self.frozen = None;
+        context.update_status(&StatusUpdate::healthy(&self.status));
+    }
+
+    pub(crate) async fn control(
+        &mut self,
+        context: &Context,
+        spec: &DiskSpec,
+        code: u32,
+        input: &[u8],
+    ) -> Result<(), Failure> {
+        if code == CHECK_DISK {
+            let result = match context.disks().check_mounted(spec) {
+                Ok(()) => context.disks().check(context, spec).await,
+                lost => lost,
+            };
+            self.lost = result.clone().err();
+            return result;
+        }
+        let request = BackupMode::read(input).filter(|request| {
+            let name = context.start.text(SHARED_VOLUME);
+            let named = request.volume.rsplit('/').next().unwrap_or_default();
+            request.seconds <= BACKUP_S_MAX && (named.is_empty() || fold::equals(named, name))
+        });
+        let request = request.ok_or_else(|| {
+            let message = format!("a backup has the name of the volume, and lasts {BACKUP_S_MAX} s at most");
+            Failure::new(Win32Code::ERROR_INVALID_PARAMETER, message)
+        })?;
+        self.set_backup(context, &request).await
+    }
+
+    async fn set_backup(&mut self, context: &Context, request: &BackupMode) -> Result<(), Failure> {
+        if !request.on {
+            context.disks().thaw(context).await?;
+            self.report_thawed(context);
+            return Ok(());
+        }
+        let seconds = if request.seconds == 0 { BACKUP_S_DEFAULT } else { request.seconds };
+        // The earlier process would end it too soon.
+        self.frozen = None;
+        self.frozen = Some(context.disks().freeze(context, seconds).await?);
+        let text = format!("{}; nothing is written for {seconds} s at most, for a backup", self.status);
+        context.update_status(&StatusUpdate::healthy(text));
+        Ok(())
+    }
+}

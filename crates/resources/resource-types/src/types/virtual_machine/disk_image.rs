@@ -1,0 +1,92 @@
+//! The format of a virtual machine's disk.
+//!
+//! QEMU must not guess it. It would start a qcow2 image without its header as a raw disk. And a guest can write anything to a raw disk, also the header
+//! of a qcow2 image that names a file of the node, which the guest would then read.
+
+use crate::context::Context;
+use crate::exec::user_path::{PathError, UserPath};
+use std::path::Path;
+
+/// The header of qcow2 as far as it is read, and the offsets of its fields (`docs/interop/qcow2` of QEMU).
+const HEADER_BYTES: usize = 80;
+const MAGIC: &[u8] = b"QFI\xFB";
+const VERSION: usize = 7;
+const BACKING_FILE: usize = 8;
+const L1_TABLE: usize = 40;
+const REFCOUNT_TABLE: usize = 48;
+/// From version 3 on.
+const INCOMPATIBLE_FEATURES: usize = 72;
+const EXTERNAL_DATA_FILE: u64 = 1 << 2;
+
+/// Of the disk of a virtual machine.
+#[derive(PartialEq, Eq, Debug)]
+pub enum ImageFormat {
+    Raw,
+    /// With the offset of the last table that the header names.
+    Qcow2(u64),
+}
+
+/// As QEMU calls it, or why the image cannot be used.
+pub(crate) async fn read_format(context: &Context, image: &str) -> Result<&'static str, String> {
+    let file = UserPath::new(context, image, context.start.call_timeout());
+    let unreadable = |error: PathError| format!("Image cannot be read: {error}");
+    let header = file.read_bytes(0, HEADER_BYTES).await.map_err(unreadable)?;
+    let ImageFormat::Qcow2(table) = detect_format(image, &header).map_err(|why| format!("Image {image} {why}"))? else {
+        return Ok("raw");
+    };
+    // QEMU reads zeros past the end, and would take the disk for an empty one.
+    match file.read_bytes(table, 1).await {
+        Ok(bytes) if !bytes.is_empty() => Ok("qcow2"),
+        Err(error @ PathError::TimedOut(_)) => Err(unreadable(error)),
+        _ => Err(format!("Image {image} is damaged: it ends before its tables")),
+    }
+}
+
+/// By the name of an image and its first bytes, or why it cannot be used.
+pub fn detect_format(image: &str, header: &[u8]) -> Result<ImageFormat, &'static str> {
+    let has_extension = |format| Path::new(image).extension().is_some_and(|end| end.eq_ignore_ascii_case(format));
+    if header.len() < HEADER_BYTES {
+        return Err("is empty or cut short");
+    }
+    if has_extension("raw") || !header.starts_with(MAGIC) {
+        return if has_extension("qcow2") { Err("is damaged: it has no qcow2 header") } else { Ok(ImageFormat::Raw) };
+    }
+    let field = |at: usize| header[at..].first_chunk().map_or(0, |bytes| u64::from_be_bytes(*bytes));
+    let has_data_file = header[VERSION] >= 3 && field(INCOMPATIBLE_FEATURES) & EXTERNAL_DATA_FILE != 0;
+    if (field(BACKING_FILE) != 0 || has_data_file) && !has_extension("qcow2") {
+        return Err("refers to another file of the node, which only an image whose name ends in .qcow2 may do");
+    }
+    Ok(ImageFormat::Qcow2(field(L1_TABLE).max(field(REFCOUNT_TABLE))))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn qcow2(fields: &[(usize, u64)]) -> Vec<u8> {
+        let mut header = b"QFI\xFB\0\0\0\x03".to_vec();
+        header.resize(HEADER_BYTES, 0);
+        for (at, value) in fields {
+            header[*at..at + 8].copy_from_slice(&value.to_be_bytes());
+        }
+        header
+    }
+
+    #[test]
+    fn header_decides_format_unless_extension_does() {
+        let header = qcow2(&[(L1_TABLE, 0x3_0000), (REFCOUNT_TABLE, 0x1_0000)]);
+        assert_eq!(detect_format("/srv/a.img", &header), Ok(ImageFormat::Qcow2(0x3_0000)));
+        assert_eq!(detect_format("/srv/a.raw", &header), Ok(ImageFormat::Raw));
+        assert_eq!(detect_format("/dev/sdb", &[0; HEADER_BYTES]), Ok(ImageFormat::Raw));
+        assert!(detect_format("/srv/a.QCOW2", &[0; HEADER_BYTES]).is_err());
+        assert!((0..HEADER_BYTES).all(|length| detect_format("/srv/a.qcow2", &header[..length]).is_err()));
+    }
+
+    #[test]
+    fn guest_cannot_point_its_disk_at_a_node_file() {
+        for field in [(BACKING_FILE, 0x200), (INCOMPATIBLE_FEATURES, EXTERNAL_DATA_FILE)] {
+            assert!(detect_format("/srv/a.img", &qcow2(&[field])).is_err());
+            assert!(detect_format("/srv/a.qcow2", &qcow2(&[field])).is_ok());
+        }
+    }
+}

@@ -1,0 +1,124 @@
+//! What a PostgreSQL server has to keep: numbers, one transaction each, which are compared in the end with what is there. Needs `psql` and `pgbench`.
+
+use crate::wait;
+use std::collections::BTreeSet;
+use std::io::{BufRead, BufReader, Write};
+use std::process::{Command, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard};
+use std::time::{Duration, Instant};
+
+/// Enough commits to see that writing goes on.
+const PROGRESS_COMMITS: usize = 200;
+
+/// How a program is started where the clients are.
+pub type ClientCommand<'a> = &'a (dyn Fn(&str) -> Command + Sync);
+
+pub struct CommitWriter<'a> {
+    client: ClientCommand<'a>,
+    connection: String,
+    stop: AtomicBool,
+    /// The numbers, and when the commit of each was acknowledged.
+    acknowledged: Mutex<Vec<(Instant, u64)>>,
+}
+
+/// What came of all writing.
+pub struct CommitReport {
+    pub acknowledged: usize,
+    /// Also such whose answer got lost.
+    pub stored: usize,
+    pub lost: Vec<u64>,
+}
+
+impl<'a> CommitWriter<'a> {
+    /// Makes the tables in a database that has neither.
+    pub fn create(client: ClientCommand<'a>, host: &str) -> CommitWriter<'a> {
+        // Clients soon give up a server that is gone without a word.
+        let timeouts =
+            "connect_timeout=2 tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1 keepalives_count=2";
+        let connection = format!("host={host} user=postgres {timeouts}");
+        let commits = CommitWriter { client, connection, stop: AtomicBool::default(), acknowledged: Mutex::default() };
+        run_ok(commits.psql().args(["-c", "create table kept (number bigint primary key)"]));
+        run_ok(client("pgbench").args(["--initialize", "--quiet", &commits.connection]));
+        commits
+    }
+
+    fn psql(&self) -> Command {
+        let mut psql = (self.client)("psql");
+        psql.args(["-XAtq", "-v", "ON_ERROR_STOP=1", "-d", &self.connection]);
+        psql
+    }
+
+    /// Writes, and has the server write other things too, for as long as `meanwhile` runs.
+    pub fn write_during<T>(&self, meanwhile: impl FnOnce() -> T) -> T {
+        std::thread::scope(|scope| {
+            scope.spawn(|| self.write());
+            scope.spawn(|| self.load());
+            let result = std::panic::catch_unwind(std::panic::AssertUnwindSafe(meanwhile));
+            self.stop.store(true, Ordering::Relaxed);
+            result.unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        })
+    }
+
+    /// Connects again as often as its server goes. No number is tried twice: of one that was not acknowledged it is not known whether it is kept.
+    fn write(&self) {
+        let mut numbers = 0..;
+        while !self.stop.load(Ordering::Relaxed) {
+            let mut client = self.psql();
+            client.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
+            let mut client = client.spawn().expect("psql is installed");
+            let mut input = client.stdin.take().expect("piped");
+            let mut responses = BufReader::new(client.stdout.take().expect("piped")).lines();
+            while !self.stop.load(Ordering::Relaxed) {
+                let number: u64 = numbers.next().expect("there are enough");
+                // It prints the number when the whole transaction has succeeded.
+                let sent = writeln!(input, "insert into kept values ({number}) returning number;");
+                let Some(Ok(response)) = sent.ok().and_then(|()| responses.next()) else { break };
+                assert_eq!(response, number.to_string());
+                self.acknowledged().push((Instant::now(), number));
+            }
+            drop(input);
+            client.wait().expect("it is ours");
+        }
+    }
+
+    fn load(&self) {
+        while !self.stop.load(Ordering::Relaxed) {
+            let mut pgbench = (self.client)("pgbench");
+            pgbench.args(["--client", "4", "--time", "3", &self.connection]);
+            drop(pgbench.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).status());
+        }
+    }
+
+    fn acknowledged(&self) -> MutexGuard<'_, Vec<(Instant, u64)>> {
+        self.acknowledged.lock().expect("no writer panics")
+    }
+
+    pub fn wait_for_more(&self, deadline: Duration) {
+        let goal = self.acknowledged().len() + PROGRESS_COMMITS;
+        wait::until("writing goes on", deadline, || (self.acknowledged().len() >= goal).then_some(()));
+    }
+
+    /// The longest time without an acknowledged commit since then.
+    pub fn gap_since(&self, since: Instant) -> Duration {
+        let acknowledged = self.acknowledged();
+        let times: Vec<Instant> = acknowledged.iter().map(|(at, _)| *at).filter(|at| *at >= since).collect();
+        let before = [since].into_iter().chain(times.iter().copied());
+        before.zip(&times).map(|(before, after)| *after - before).max().expect("writing went on")
+    }
+
+    /// Compares with what the server has now.
+    pub fn check(&self) -> CommitReport {
+        let stored = run_ok(self.psql().args(["-c", "select number from kept"]));
+        let stored: BTreeSet<u64> = stored.lines().map(|line| line.parse().expect("a number")).collect();
+        let acknowledged = self.acknowledged();
+        let lost = acknowledged.iter().map(|(_, number)| *number).filter(|number| !stored.contains(number)).collect();
+        CommitReport { acknowledged: acknowledged.len(), stored: stored.len(), lost }
+    }
+}
+
+fn run_ok(command: &mut Command) -> String {
+    let output = command.stdin(Stdio::null()).output().expect("the program is installed");
+    assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).expect("text")
+}

@@ -1,0 +1,75 @@
+//! Networks cut in one kind of traffic, disks that are full or hang, and clocks.
+
+use crate::{DEADLINE, PORT, echo, is_unanswered, on_client_network, on_heartbeat_network, reaches};
+use lab::{Cut, DiskCondition, Lab, Traffic, or_skip, wait};
+
+fn root_lab() -> Option<Lab> {
+    lab::root_or_skip("mount disks and make time namespaces")?;
+    Lab::new_or_skip()
+}
+
+/// Whether n1 gets an answer by TCP from n2, where no program listens: a refusal is one.
+fn tcp_passes(lab: &Lab) -> bool {
+    let connect = format!("timeout 1 bash -c 'exec 3<>/dev/tcp/10.78.0.2/{PORT}'; [ $? != 124 ]");
+    lab.node("n1").run("bash", &["-c", &connect]).is_ok()
+}
+
+#[test]
+fn cut_affects_only_its_nodes_and_traffic_type() {
+    let Some(lab) = Lab::new_or_skip() else { return };
+    for number in 1..=3 {
+        let at = [on_client_network(number), on_heartbeat_network(number)];
+        let node = &lab.nodes()[usize::from(number) - 1];
+        echo(node, &at);
+        wait::until("it answers", DEADLINE, || reaches(&lab, "n1", on_heartbeat_network(number)).then_some(()));
+    }
+    let cut = |traffic| [Cut { from: "n1", to: "n2", traffic }];
+    if or_skip(lab.cut(&cut(Traffic::Tcp))).is_none() {
+        return;
+    }
+    assert!(reaches(&lab, "n1", on_heartbeat_network(2)) && !tcp_passes(&lab));
+    lab.cut(&cut(Traffic::All)).unwrap();
+    assert!(is_unanswered(&lab, "n1", on_heartbeat_network(2)) && is_unanswered(&lab, "n1", on_client_network(2)));
+    assert!(reaches(&lab, "n1", on_heartbeat_network(3)) && reaches(&lab, "n3", on_heartbeat_network(2)));
+    lab.cut(&[]).unwrap();
+    assert!(reaches(&lab, "n1", on_heartbeat_network(2)) && tcp_passes(&lab));
+}
+
+#[test]
+fn disk_can_fill_and_hang_and_survives_power_loss() {
+    let Some(lab) = root_lab() else { return };
+    let node = lab.node("n1");
+    if or_skip(node.add_disk("/var/lib/small")).is_none() {
+        return;
+    }
+    let write = |name: &str| node.run("sh", &["-c", &format!("head -c 100000 /dev/zero > /var/lib/small/{name}")]);
+    write("before").unwrap();
+    node.set_disk(DiskCondition::Full).unwrap();
+    assert!(write("more").is_err(), "a full disk takes nothing");
+    node.set_disk(DiskCondition::Hung).unwrap();
+    // Without waiting for it: a process that waits for this disk cannot be ended.
+    node.spawn("touch", &["touch", "/var/lib/small/late"]);
+    let exists = |name: &str| node.run("test", &["-e", &format!("/var/lib/small/{name}")]).is_ok();
+    assert!(wait::within(std::time::Duration::from_millis(300), || exists("late").then_some(())).is_none());
+    node.set_disk(DiskCondition::Healthy).unwrap();
+    wait::until("the disk goes on", DEADLINE, || exists("late").then_some(()));
+    lab.power_off("n1");
+    lab.power_on("n1");
+    assert!(exists("before") && exists("late"));
+}
+
+#[test]
+fn node_boots_with_clock_offset() {
+    const DAY_S: u64 = 86_400;
+    let Some(lab) = root_lab() else { return };
+    let uptime = |name: &str| {
+        let text = lab.node(name).run("cat", &["/proc/uptime"]).unwrap();
+        text.split('.').next().unwrap().parse::<u64>().unwrap()
+    };
+    let before = uptime("n1");
+    lab.node("n1").set_clock_ahead(DAY_S as i64);
+    lab.power_off("n1");
+    lab.power_on("n1");
+    assert!((before + DAY_S..before + DAY_S + 60).contains(&uptime("n1")), "{} after {before}", uptime("n1"));
+    assert!(uptime("n2") < before + 60, "the others have theirs");
+}

@@ -1,0 +1,203 @@
+//! A disaster, and forced quorum after it (policies 14): one node is cut off, everything loses its power, and that node goes on alone with
+//! what its log has. Later the others are switched on as they were, together perhaps a majority: each has to be told before it leads, and the
+//! operator takes its machine in again.
+
+use crate::canary::Canary;
+use crate::event::{Event, ForcedEvent, ServiceId};
+use crate::faults::split_brain::OtherCluster;
+use crate::machine::clock::MS;
+use crate::network::{Channel, Route};
+use crate::world::World;
+use cluster_state::{ForcedQuorum, State};
+use model::{Guid, NodeId};
+use node::Input;
+use std::collections::BTreeSet;
+
+/// What the others do meanwhile is lost.
+const PARTITION_MS: (u64, u64) = (200, 5_000);
+/// Who forces quorum sees to it that the node is there when the others are switched on: no other fault until then.
+const PROTECTED_MS: u64 = 15_000;
+const RETRY_INTERVAL: u64 = 1_000 * MS;
+/// As the service has it: so long a node calls the others before it leads.
+pub(crate) const PEER_WAIT_MS: u64 = 3_000;
+
+#[derive(Default)]
+pub(crate) struct ForcedQuorumScenario {
+    /// Whose quorum was forced.
+    survivor: Option<NodeId>,
+    /// Who still has the log of the cluster before.
+    left_behind: BTreeSet<NodeId>,
+    /// Until then nothing else goes wrong.
+    protected_until: u64,
+    pub other_cluster: Option<OtherCluster>,
+}
+
+impl ForcedQuorumScenario {
+    pub(crate) fn is_left_behind(&self, node: NodeId) -> bool {
+        self.left_behind.contains(&node)
+    }
+
+    pub(crate) fn is_protected(&self, now: u64) -> bool {
+        now < self.protected_until
+    }
+
+    /// They belong to two clusters, and every message says to which.
+    pub(crate) fn in_different_clusters(&self, one: NodeId, other: NodeId) -> bool {
+        self.is_left_behind(one) != self.is_left_behind(other)
+    }
+
+    /// Its machine has a new disk.
+    pub(crate) fn mark_reset(&mut self, node: NodeId) {
+        self.left_behind.remove(&node);
+    }
+}
+
+impl World {
+    pub(crate) fn schedule_forced_quorum(&mut self) {
+        if self.profile.forced_quorum {
+            let at = self.random.between(4_000, (self.profile.chaos_ms / 2).max(5_000));
+            self.schedule(self.now + at * MS, Event::Forced(ForcedEvent::Partition));
+        }
+    }
+
+    pub(crate) fn handle_forced(&mut self, event: ForcedEvent) {
+        match event {
+            ForcedEvent::Partition => self.isolate_survivor(),
+            ForcedEvent::Force { survivor } => self.lose_all_but(survivor),
+            ForcedEvent::PowerOn { node } => {
+                self.computer(node).enabled = true;
+                self.schedule_start(node, MS);
+            }
+            ForcedEvent::ContactSurvivor { node, service_id } => self.contact_survivor(node, service_id),
+            ForcedEvent::MeetOtherCluster => self.meet_other_cluster(),
+        }
+    }
+
+    fn isolate_survivor(&mut self) {
+        if !self.chaos {
+            return;
+        }
+        let members = self.oracle.state().config().nodes.keys().copied();
+        let members: Vec<NodeId> = members.filter(|node| self.computers[node].service.is_some()).collect();
+        if members.len() < 2 || !self.operator.is_idle() || self.now < self.lasting_until {
+            return self.schedule(self.now + RETRY_INTERVAL, Event::Forced(ForcedEvent::Partition));
+        }
+        let survivor = self.random.pick(&members);
+        let duration = self.random.between(PARTITION_MS.0, PARTITION_MS.1) * MS;
+        self.counts.faults += 1;
+        self.lasting_until = self.now + duration + PROTECTED_MS * MS;
+        self.forced.protected_until = self.lasting_until;
+        self.log(format!("a disaster begins: node {survivor} is alone"));
+        let held = self.network.heal_all();
+        self.resend(held);
+        let others = self.computers.keys().copied().filter(|other| *other != survivor);
+        let routes: Vec<Route> = others.flat_map(|other| [(survivor, other), (other, survivor)]).collect();
+        let both = [Channel::Datagrams, Channel::Links];
+        self.network.cut(both.iter().flat_map(|channel| routes.iter().map(|route| (*channel, *route))).collect());
+        self.schedule(self.now + duration, Event::Forced(ForcedEvent::Force { survivor }));
+    }
+
+    fn lose_all_but(&mut self, survivor: NodeId) {
+        drop(self.network.heal_all());
+        let nodes: Vec<NodeId> = self.computers.keys().copied().collect();
+        for node in &nodes {
+            self.computer(*node).enabled = false;
+            self.lose_power(*node);
+        }
+        let (origin, instance) = (self.form.instance, self.random.guid());
+        if self.operator.is_idle() && self.force_quorum(survivor, instance) {
+            self.forced.survivor = Some(survivor);
+            self.forced.left_behind = nodes.iter().copied().filter(|node| *node != survivor).collect();
+            self.computer(survivor).enabled = true;
+            self.schedule_start(survivor, 10 * MS);
+            for node in nodes.into_iter().filter(|node| *node != survivor) {
+                let at = self.now + self.random.between(1_500, 6_000) * MS;
+                self.schedule(at, Event::Forced(ForcedEvent::PowerOn { node }));
+            }
+            if self.profile.forced_twice {
+                self.force_other_side(survivor, origin);
+            }
+            return;
+        }
+        self.log(format!("node {survivor} has no cluster to go on with: all are switched on again"));
+        for node in nodes {
+            let computer = self.computer(node);
+            computer.enabled = !computer.disk.is_replaced();
+            self.schedule_start(node, 10 * MS);
+        }
+    }
+
+    /// As service::force_quorum does it.
+    fn force_quorum(&mut self, survivor: NodeId, instance: Guid) -> bool {
+        let voter = self.computers[&survivor].voter();
+        let stored = match self.computer(survivor).disk.load() {
+            Ok(stored) => stored,
+            Err(error) => {
+                self.disk_failed(survivor, &error);
+                return false;
+            }
+        };
+        let (mut state, term) = match node::quorum::forced::replay(&stored) {
+            Ok((state, term)) if state.is_formed() && state.has_node(survivor) => (state, term),
+            _ => return false,
+        };
+        state.inject_faults(self.canary.policy_faults());
+        let forced = ForcedQuorum { node: survivor, instance, wraps: Vec::new(), wall: state.wall() };
+        if let Err(refused) = state.force_quorum(&forced) {
+            self.fail("forced_quorum", format!("node {survivor} cannot go on alone: {refused:?}"));
+            return false;
+        }
+        self.log(format!("quorum is forced on node {survivor}, with the state at {}", state.index()));
+        let computer = self.computer(survivor);
+        computer.founder = false;
+        if let Err(error) =
+            computer.disk.replace_log(instance, voter, node::quorum::forced::sole_voter_log(voter, &state, term))
+        {
+            self.disk_failed(survivor, &error);
+            return false;
+        }
+        self.form.instance = instance;
+        self.restart_history_from(&state);
+        self.counts.forced += 1;
+        true
+    }
+
+    /// What only the others had is no part of the history any more.
+    fn restart_history_from(&mut self, state: &State) {
+        let retention = self.profile.response_retention();
+        self.oracle.restart_from(state, self.canary.policy_faults(), retention);
+        self.reset_invariants();
+        self.convergence.shutdown_grace_until = 0;
+        self.reset_clients(state);
+    }
+
+    /// Its links call every node from its first moment on.
+    pub(crate) fn schedule_contact_survivor(&mut self, node: NodeId, service_id: ServiceId) {
+        if self.forced.is_left_behind(node) {
+            let soon = self.random.between(2, 100) * MS;
+            self.schedule(self.now + soon, Event::Forced(ForcedEvent::ContactSurvivor { node, service_id }));
+        }
+    }
+
+    fn contact_survivor(&mut self, node: NodeId, service_id: ServiceId) {
+        let Some(survivor) = self.forced.survivor.filter(|_| self.computers[&node].service_id() == service_id) else {
+            return;
+        };
+        let is_reachable =
+            self.computers[&survivor].service.is_some() && self.network.passes(Channel::Links, node, survivor);
+        if is_reachable && self.canary != Canary::ForgetLeftBehind {
+            self.feed(node, Input::LeftBehind { by: survivor });
+        } else {
+            self.schedule(self.now + RETRY_INTERVAL, Event::Forced(ForcedEvent::ContactSurvivor { node, service_id }));
+        }
+        self.feed(node, Input::PeersContacted);
+    }
+
+    /// Until the operator has seen to it.
+    pub(crate) fn stop_left_behind(&mut self, node: NodeId) {
+        self.log(format!("node {node} was left behind, and ends"));
+        self.computer(node).enabled = false;
+        self.remove_service(node);
+        self.report_left_behind(node);
+    }
+}

@@ -1,0 +1,96 @@
+//! Faults that last: longer than any other, and while nothing else is wrong. The cluster has to get over them by itself, and in time
+//! (`invariants::restarted_in_time`, `invariants::witness_failover`).
+
+use crate::event::Event;
+use crate::fact::Fact;
+use crate::machine::clock::MS;
+use crate::network::{Channel, Route};
+use crate::world::World;
+use model::NodeId;
+
+const GAP_MS_MAX: u64 = 6_000;
+/// How long the world is left alone afterwards.
+const PAUSE_MS: u64 = 500;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum LastingFault {
+    /// The disk takes no write, and says nothing; network and processes go on.
+    HungDisk,
+    /// No connection of the log works (TCP), while heartbeats and grants pass (UDP).
+    CutLinks,
+    /// The event loop does nothing; the heartbeat thread goes on, and renews leases on what it was told last.
+    StalledLoop,
+    /// No datagram passes (UDP), while the log is replicated (TCP).
+    CutDatagrams,
+    /// The whole machine stands still, and later goes on as if no time had passed.
+    Frozen,
+    PowerOff,
+}
+
+impl World {
+    pub(crate) fn schedule_lasting_fault(&mut self) {
+        if !self.lasting_kinds().is_empty() {
+            // A witness takes some calls to get its vote.
+            let setup_ms = if self.profile.witness_failover { 3_000 + 8 * self.profile.witness_latency_ms } else { 0 };
+            self.schedule(self.now + (2_500 + setup_ms) * MS, Event::LastingFault);
+        }
+    }
+
+    fn lasting_kinds(&self) -> Vec<LastingFault> {
+        let all = self.profile.witness_failover;
+        let kinds = [
+            (all || self.profile.hung_disks, LastingFault::HungDisk),
+            (all || self.profile.cut_links, LastingFault::CutLinks),
+            (all || self.profile.stalled_loops, LastingFault::StalledLoop),
+            (all, LastingFault::CutDatagrams),
+            (all, LastingFault::Frozen),
+            (all, LastingFault::PowerOff),
+        ];
+        kinds.into_iter().filter_map(|(on, kind)| on.then_some(kind)).collect()
+    }
+
+    pub(crate) fn inject_lasting_fault(&mut self) {
+        if !self.chaos {
+            return;
+        }
+        if self.now < self.lasting_until {
+            return self.schedule(self.lasting_until, Event::LastingFault);
+        }
+        let kinds = self.lasting_kinds();
+        let (kind, node) = (self.random.pick(&kinds), self.pick_victim());
+        let length = self.random.between(6_000, 30_000) * MS;
+        self.counts.faults += 1;
+        self.log(format!("lasting fault: {kind:?} at node {node} for {} ms", length / MS));
+        let until = self.now + length;
+        if self.profile.witness_failover {
+            let faults_end = (self.profile.chaos_ms + 1) * MS;
+            self.observe(&Fact::SingleFault { node, kind, until: until.min(faults_end) });
+            self.quorum_witness.is_busy = self.profile.busy_witness;
+        }
+        match kind {
+            LastingFault::HungDisk => self.computer(node).disk.hangs_until = until,
+            LastingFault::CutLinks => self.cut_channel(Channel::Links, node, until),
+            LastingFault::CutDatagrams => self.cut_channel(Channel::Datagrams, node, until),
+            LastingFault::Frozen => self.freeze(node, until),
+            LastingFault::PowerOff => self.lose_power_for(node, length),
+            LastingFault::StalledLoop => {
+                self.computer(node).loop_stalled_until = until;
+                self.schedule(until, Event::Thaw { node });
+            }
+        }
+        self.lasting_until = until + PAUSE_MS * MS;
+        let gap = self.random.between(PAUSE_MS, GAP_MS_MAX) * MS;
+        self.schedule(until + gap, Event::LastingFault);
+    }
+
+    fn cut_channel(&mut self, channel: Channel, node: NodeId, until: u64) {
+        let others = self.computers.keys().copied().filter(|other| *other != node);
+        let routes: Vec<Route> = others.flat_map(|other| [(node, other), (other, node)]).collect();
+        let cut = self.network.cut(routes.iter().map(|route| (channel, *route)).collect());
+        self.schedule(until, Event::Heal { cut });
+        for (from, to) in routes.into_iter().filter(|_| channel == Channel::Links) {
+            let detected_at = self.now + self.random.between(2_000, 4_000) * MS;
+            self.schedule(detected_at, Event::LinkTimeout { from, to, cut });
+        }
+    }
+}

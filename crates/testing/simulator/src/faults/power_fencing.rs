@@ -1,0 +1,35 @@
+//! A power agent: the service of the leader has the machine of another node switched off, and tells the cluster once it is (leases 23).
+
+use crate::canary::Canary;
+use crate::event::Event;
+use crate::machine::clock::MS;
+use crate::world::World;
+use cluster_state::command::MemberCommand;
+use model::{Incarnation, NodeId};
+use node::Input;
+
+impl World {
+    /// Somebody switches it on again, perhaps before the leader has told.
+    pub(crate) fn fence(&mut self, node: NodeId) {
+        let leads = |other: &&NodeId| {
+            self.computers[*other].service.as_ref().is_some_and(|service| service.node.is_leader()) && **other != node
+        };
+        let leader = self.computers.keys().find(leads).copied();
+        let incarnation = leader.and_then(|leader| self.incarnation_known_to(leader, node));
+        self.lose_power(node);
+        if let Some(leader) = leader {
+            let at = self.now + self.random.between(10, 4_000) * MS;
+            self.schedule(at, Event::Fenced { leader, node, incarnation });
+        }
+    }
+
+    pub(crate) fn report_fenced(&mut self, leader: NodeId, node: NodeId, incarnation: Option<Incarnation>) {
+        let incarnation =
+            if self.canary == Canary::EndAnyLife { self.incarnation_known_to(leader, node) } else { incarnation };
+        self.feed(leader, Input::Proposal(MemberCommand::PoweredOff { node, incarnation }.into()));
+    }
+
+    fn incarnation_known_to(&self, leader: NodeId, node: NodeId) -> Option<Incarnation> {
+        self.computers[&leader].service.as_ref()?.node.state().active_incarnation(node)
+    }
+}

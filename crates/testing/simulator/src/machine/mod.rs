@@ -1,0 +1,7 @@
+//! A simulated computer: its clock, its disk, its resource hosts and their applications.
+
+pub(crate) mod application;
+pub(crate) mod clock;
+pub(crate) mod computer;
+pub(crate) mod disk;
+pub(crate) mod resource_host;

@@ -1,0 +1,82 @@
+//! Each rule of the leases and of the witness is broken by a canary, or by a test elsewhere that fails without it.
+
+use simulator::CANARIES;
+use std::path::{Path, PathBuf};
+
+/// Rules without a canary: a file, and what of it fails when the rule is broken.
+const COVERED_BY_TESTS: &[(&str, u32, &str, &str)] = &[
+    ("leases", 10, "crates/core/cluster-state/cases/12-nodes/join.case", "leases 10"),
+    (
+        "leases",
+        10,
+        "crates/resources/resource-host/tests/host/leftovers.rs",
+        "a_living_host_of_an_earlier_life_is_ended",
+    ),
+    ("leases", 19, "crates/core/node/tests/joining.rs", "lagging_node_is_not_admitted"),
+    (
+        "leases",
+        20,
+        "crates/resources/resource-host/tests/host/scripts.rs",
+        "what_could_not_be_terminated_is_not_released",
+    ),
+    (
+        "leases",
+        21,
+        "crates/resources/resource-host/tests/host/scripts.rs",
+        "when_host_and_guard_are_killed_the_next_host",
+    ),
+    ("leases", 24, "crates/linux/systemd/tests/services.rs", "a_bound_service_starts_only_by_permit"),
+    (
+        "leases",
+        24,
+        "crates/resources/resource-host/tests/host/services.rs",
+        "next_incarnation_kills_a_leftover_service",
+    ),
+    (
+        "leases",
+        25,
+        "crates/linux/block-device/src/reservation/tests.rs",
+        "a_taker_that_is_stopped_anywhere_keeps_nobody",
+    ),
+    ("witness", 4, "crates/core/consensus/src/witness/proxy/tests.rs", "is_written_when_it_is_given_back"),
+    ("witness", 4, "crates/core/node/src/quorum/witness_leases.rs", "vote_is_returned_when_no_lease_depends_on_it"),
+    ("witness", 7, "crates/core/node/src/quorum/dynamic/tests.rs", "a_lost_vote_is_given_to_another_node_before"),
+    ("witness", 7, "crates/core/node/src/quorum/dynamic/tests.rs", "the_extra_vote_goes_before"),
+    ("witness", 9, "crates/core/consensus/tests/log/elections.rs", "leader_that_needs_its_second_vote_stays"),
+];
+
+const PAGES: [(&str, &str, usize); 2] =
+    [("leases", "docs/decisions/0002-leases.md", 26), ("witness", "docs/decisions/0015-witness.md", 12)];
+
+fn read(path: &str) -> String {
+    let root: PathBuf = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
+    std::fs::read_to_string(root.join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
+}
+
+/// "(leases 3, 6)" at the end of a canary's sentence.
+fn cites_rule(description: &str, page: &str, rule: u32) -> bool {
+    let cited = description.rsplit_once('(').map_or("", |(_, cited)| cited.trim_end_matches(')'));
+    let numbers = cited.strip_prefix(page).unwrap_or_default();
+    numbers.split(',').any(|number| number.trim() == rule.to_string())
+}
+
+#[test]
+fn every_rule_has_a_canary_or_a_test() {
+    for (page, path, count) in PAGES {
+        let numbered = |line: &str| line.split_once(". **")?.0.parse::<u32>().ok();
+        let rules: Vec<u32> = read(path).lines().filter_map(numbered).collect();
+        assert_eq!(rules.len(), count, "{path} has other rules than this test knows: {rules:?}");
+        for rule in rules {
+            let has_canary = CANARIES.iter().any(|(_, description)| cites_rule(description, page, rule));
+            let has_test = COVERED_BY_TESTS.iter().any(|(of, number, ..)| (*of, *number) == (page, rule));
+            assert!(has_canary != has_test, "{page} {rule}: a canary {has_canary}, a test {has_test}");
+        }
+    }
+}
+
+#[test]
+fn referenced_tests_exist() {
+    for (page, rule, path, test) in COVERED_BY_TESTS {
+        assert!(read(path).contains(test), "{page} {rule}: there is no {test} in {path}");
+    }
+}

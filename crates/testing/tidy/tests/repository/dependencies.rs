@@ -1,0 +1,173 @@
+//! Which crate may know which. A new edge is a decision: it is made here, and in ARCHITECTURE.md.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::process::Command;
+
+/// Layer by layer, lower ones first; a crate may depend on what stands behind it and on nothing else of ours.
+const ALLOWED: &[(&str, &[&str])] = &[
+    ("model", &[]),
+    ("api", &["model"]),
+    ("resource-types", &["model"]),
+    ("config-file", &["model", "api", "resource-types"]),
+    ("cluster-state", &["model", "api", "resource-types"]),
+    ("membership", &["model"]),
+    ("consensus", &["model"]),
+    ("raft-log", &["model", "consensus"]),
+    ("proto-build", &[]),
+    // A client knows what it can ask for and how that travels, and nothing of how a cluster works inside.
+    ("proto", &["model", "api"]),
+    ("tls", &["model"]),
+    ("quorate-client", &["model", "api", "proto", "tls"]),
+    ("systemd", &["model"]),
+    ("ocf", &["model", "resource-types"]),
+    ("clusapi", &["model", "proto", "quorate-client", "resource-types", "systemd"]),
+    ("quorate-windows-core", &[]),
+    ("quorate-windows", &["quorate-windows-core", "clusapi"]),
+    ("host-proto", &["model", "proto", "resource-types"]),
+    ("resource-abi", &[]),
+    ("quorate-resource", &["resource-abi"]),
+    ("library-host", &["model", "host-proto", "resource-abi"]),
+    ("peer-proto", &["model", "api", "proto", "membership", "consensus"]),
+    ("store-proto", &["model", "api", "proto", "cluster-state"]),
+    ("node", &["model", "resource-types", "cluster-state", "membership", "consensus", "store-proto"]),
+    ("transport", &["model", "proto", "peer-proto", "store-proto", "tls"]),
+    ("ip-address", &["model"]),
+    ("gate", &["model", "ip-address"]),
+    ("dns", &["model"]),
+    ("sys", &["model"]),
+    ("block-device", &["model"]),
+    ("witness", &["model", "consensus", "block-device"]),
+    ("shared-volume", &["ip-address", "block-device", "model"]),
+    (
+        "resource-host",
+        &[
+            "model",
+            "proto",
+            "host-proto",
+            "resource-types",
+            "resource-abi",
+            "library-host",
+            "gate",
+            "ip-address",
+            "block-device",
+            "sys",
+            "shared-volume",
+            "systemd",
+            "dns",
+        ],
+    ),
+    (
+        "service",
+        &[
+            "model",
+            "api",
+            "resource-types",
+            "cluster-state",
+            "membership",
+            "consensus",
+            "node",
+            "raft-log",
+            "witness",
+            "tls",
+            "transport",
+            "proto",
+            "host-proto",
+            "peer-proto",
+            "store-proto",
+            "resource-host",
+            "ip-address",
+            "sys",
+            "block-device",
+            "shared-volume",
+            "systemd",
+            "ocf",
+            "dns",
+        ],
+    ),
+    (
+        "quorate",
+        &["model", "resource-types", "config-file", "ocf", "proto", "quorate-client", "service", "resource-host"],
+    ),
+    (
+        "simulator",
+        &[
+            "model",
+            "resource-types",
+            "cluster-state",
+            "membership",
+            "consensus",
+            "node",
+            "raft-log",
+            "peer-proto",
+            "store-proto",
+        ],
+    ),
+    // For tests and benches only, so no crate may have it as more than a dev-dependency.
+    ("lab", &[]),
+    ("bench-chaos", &["quorate-client", "lab"]),
+    ("state-fixture", &["model", "cluster-state"]),
+    // As a newcomer writes it.
+    ("roles", &["quorate-windows"]),
+    ("greeter", &["quorate-resource"]),
+    ("tidy", &["model", "resource-types", "cluster-state"]),
+];
+
+#[test]
+fn crates_have_only_allowed_dependencies() {
+    let output = Command::new(env!("CARGO"))
+        .args(["metadata", "--format-version", "1", "--no-deps", "--offline"])
+        .current_dir(tidy::root())
+        .output()
+        .expect("cargo runs");
+    let metadata: serde_json::Value = serde_json::from_slice(&output.stdout).expect("cargo metadata is JSON");
+    let allowed: BTreeMap<&str, BTreeSet<&str>> =
+        ALLOWED.iter().map(|(name, edges)| (*name, edges.iter().copied().collect())).collect();
+    let mut errors = Vec::new();
+    for package in metadata["packages"].as_array().expect("packages") {
+        let name = package["name"].as_str().expect("a name");
+        let Some(permitted) = allowed.get(name) else {
+            errors.push(format!("the crate {name} is not in the table of layers"));
+            continue;
+        };
+        for dependency in package["dependencies"].as_array().expect("dependencies") {
+            let other = dependency["name"].as_str().expect("a name");
+            let is_dev = dependency["kind"].as_str() == Some("dev");
+            if allowed.contains_key(other) && !permitted.contains(other) && !is_dev {
+                errors.push(format!("{name} must not know {other}"));
+            }
+        }
+    }
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
+}
+
+#[test]
+fn core_crates_use_no_hash_order_clocks_or_io() {
+    const CORE: &[&str] = &["model", "core/cluster-state", "core/membership", "core/consensus", "core/node"];
+    const FORBIDDEN: &[&str] = &[
+        "HashMap",
+        "HashSet",
+        "Instant::now",
+        "SystemTime",
+        "std::fs",
+        "std::net",
+        "std::thread",
+        "tokio::",
+        "rand::",
+        "getrandom",
+    ];
+    let mut errors = Vec::new();
+    for name in CORE {
+        let sources = tidy::files_below(&format!("crates/{name}/src"), "rs");
+        assert!(!sources.is_empty(), "there is no crate {name}");
+        for path in sources {
+            let (file, text) = tidy::read(&path);
+            for (number, line) in text.lines().enumerate() {
+                let code = line.split("//").next().unwrap_or("");
+                for word in FORBIDDEN.iter().filter(|word| code.contains(**word)) {
+                    errors.push(format!("{file}:{}: {word} has no place in the core", number + 1));
+                }
+            }
+        }
+    }
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
+}
